@@ -55,7 +55,7 @@ spec:
     - {name: cert, mountPath: /etc/kubernetes/pki/etcd/healthcheck-client.crt, readOnly: true}
     - {name: key, mountPath: /etc/kubernetes/pki/etcd/healthcheck-client.key, readOnly: true}
     - {name: backup-key, mountPath: /etc/kubernetes/netcd-backup.key, readOnly: true}
-    - {name: backup, mountPath: /mnt/netcd-backup}
+    - {name: backup, mountPath: /mnt/netcd-backup, mountPropagation: HostToContainer}
     - {name: data, mountPath: /var/lib/netcd-backup-agent}
   volumes:
   - {name: ca, hostPath: {path: /etc/kubernetes/pki/etcd/ca.crt, type: File}}

@@ -163,7 +163,8 @@ internal sealed class EtcdConnection : IEtcdConnection
 
     private EtcdException Explain(NetcdV3Exception failure)
     {
-        var isRefusal = V3RejoinClient.IsDenied(failure) || failure.Message == "etcdserver: user name not found";
+        var isRefusal = V3RejoinClient.IsDenied(failure)
+            || failure.Message is "etcdserver: user name not found" or "auth: permission denied";
         var advice = isRefusal ? " (the agent needs the role root: give such a user with --user, or as the common name of --cert)" : "";
         return new EtcdException($"{Endpoint}: {failure.Message}{advice}")
         {

@@ -73,8 +73,9 @@ public sealed class BackupAgentTests : IDisposable
     }
 
     [Theory]
-    [InlineData(-1, 1, 1)] // One revision is left to repeat.
-    [InlineData(0, 2, 1)] // Only a snapshot can show that the history is the same.
+    [InlineData(-4, 1, 1)] // Enough revisions are left to repeat.
+    [InlineData(-1, 2, 1)] // Only a snapshot can show that the history is the same.
+    [InlineData(0, 2, 1)]
     [InlineData(1, 2, 2)] // The deletion in that revision is lost.
     [InlineData(3, 2, 2)]
     public async Task A_compaction_past_the_position_leaves_a_gap_in_the_same_timeline(int past, int snapshots, int chains)
@@ -123,6 +124,75 @@ public sealed class BackupAgentTests : IDisposable
         Assert.Equal([1, 1], _world.AssertExact());
         Assert.True(_world.Log.Has(reason), _world.Log.All);
         Assert.Equal([_world.ReadTimelines()[0][0].Chain.TimelineId], agent.Status.Archive.LeftBehind);
+    }
+
+    [Theory]
+    [InlineData(false)] // Only an equal write is left to repeat.
+    [InlineData(true)] // Only the old value of a key shows the difference.
+    public async Task A_copied_data_directory_that_has_compacted_its_difference_gets_a_new_timeline(bool compactsAll)
+    {
+        Etcd.Put("key", "first");
+        var agent = await _world.StartAndCatchUpAsync();
+        Etcd.Put("key", "lost");
+        Etcd.Put("heartbeat", "");
+        await _world.CatchUpAsync(agent);
+
+        Etcd.Restore(revision: 2);
+        Etcd.RaftIndex += 1000;
+        Etcd.Put("other", "1");
+        Etcd.Put("heartbeat", "");
+        Etcd.Put("other", "2");
+        Etcd.Compact(compactsAll ? 5 : 3);
+        await _world.CatchUpAsync(agent);
+        await agent.StopAsync(kills: false);
+
+        Assert.Equal([1, 1], _world.AssertExact());
+    }
+
+    [Fact]
+    public async Task A_restore_behind_a_proxy_gets_a_new_timeline_although_the_connection_stays()
+    {
+        Etcd.IsBehindProxy = true;
+        var agent = await _world.StartAndCatchUpAsync();
+        WriteMany(8);
+        await _world.CatchUpAsync(agent);
+
+        Etcd.Restore(revision: 3);
+        await _world.PassAsync(seconds: 2);
+        Enumerable.Range(0, 10).ToList().ForEach(number => Etcd.Put($"new{number}", "v"));
+        await _world.CatchUpAsync(agent);
+        await agent.StopAsync(kills: false);
+
+        Assert.Equal([1, 1], _world.AssertExact());
+    }
+
+    [Fact]
+    public async Task A_member_that_still_reports_an_old_term_continues_the_timeline()
+    {
+        Etcd.Term = 3;
+        await RunAndKillAsync();
+
+        Etcd.Term = 2;
+        await (await _world.StartAndCatchUpAsync()).StopAsync(kills: false);
+
+        Assert.Equal([1], _world.AssertExact());
+    }
+
+    [Fact]
+    public async Task Each_restart_of_an_idle_and_compacted_etcd_delays_the_backup_only_briefly()
+    {
+        WriteMany(3);
+        Etcd.Compact(Etcd.History.Revision);
+        var agent = await _world.StartAndCatchUpAsync();
+        for (var restart = 0; restart < 8; restart++)
+        {
+            Etcd.BreakConnections();
+            await _world.PassAsync(seconds: 20);
+            Assert.Null(agent.Status.Problem);
+        }
+
+        await agent.StopAsync(kills: false);
+        Assert.Equal([1], _world.AssertExact());
     }
 
     [Fact]

@@ -49,6 +49,9 @@ internal sealed class FakeEtcd
 
     public bool BreaksSnapshots { get; set; }
 
+    /// <summary>Whether connections outlive a restore, as those to a gRPC proxy do.</summary>
+    public bool IsBehindProxy { get; set; }
+
     /// <summary>A key whose events the watch leaves out.</summary>
     public string? UnreportedKey { get; set; }
 
@@ -65,7 +68,7 @@ internal sealed class FakeEtcd
 
     public IEtcdConnection Connect(Func<bool> isCut) => new Connection(this, _generation, isCut);
 
-    public void BreakConnections() => _generation++;
+    public void BreakConnections() => _generation += IsBehindProxy ? 0 : 1;
 
     public void Put(string key, string value, long lease = 0) => Write((key, value, lease));
 

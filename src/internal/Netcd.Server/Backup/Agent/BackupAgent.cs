@@ -40,7 +40,7 @@ public sealed class BackupAgent : IDisposable
     /// <exception cref="IOException">One of them is wrong. The message is for the operator.</exception>
     public async Task CheckAsync(CancellationToken cancellationToken)
     {
-        var (cluster, dbBytes) = await CheckMembersAsync(cancellationToken);
+        var (cluster, dbBytes) = await CheckMembersAsync(triesSnapshot: false, cancellationToken);
         _agent.Folder.RequireRoom(2 * dbBytes);
         try
         {
@@ -51,6 +51,11 @@ public sealed class BackupAgent : IDisposable
         catch (IOException failure) when (failure is not ArchiveException)
         {
             throw new IOException($"--backup-url cannot be used: {failure.Message}", failure);
+        }
+
+        if (_agent.Options.HasCredentials)
+        {
+            await CheckMembersAsync(triesSnapshot: true, cancellationToken); // Last, since a unit repeats a start that fails.
         }
     }
 
@@ -83,7 +88,7 @@ public sealed class BackupAgent : IDisposable
         _agent.Folder.Dispose();
     }
 
-    private async Task<(ulong Cluster, long DbBytes)> CheckMembersAsync(CancellationToken cancellationToken)
+    private async Task<(ulong Cluster, long DbBytes)> CheckMembersAsync(bool triesSnapshot, CancellationToken cancellationToken)
     {
         var startedAt = _agent.Time.GetTimestamp();
         while (true)
@@ -95,7 +100,7 @@ public sealed class BackupAgent : IDisposable
                 {
                     using var etcd = _agent.Options.Members[_member]();
                     var header = await etcd.ReadAsync(cancellationToken);
-                    if (_agent.Options.HasCredentials)
+                    if (triesSnapshot)
                     {
                         await etcd.ReadSnapshotAsync(cancellationToken).FirstOrDefaultAsync(cancellationToken);
                     }

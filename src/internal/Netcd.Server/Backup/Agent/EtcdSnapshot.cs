@@ -82,6 +82,7 @@ internal sealed class EtcdSnapshot : IDisposable
         string? difference = null;
         var sameCount = 0L;
         var undeleted = new HashSet<int>(); // The hashes of the keys that the store lacks, until their tombstones come.
+        var outdated = new HashSet<int>(); // Those of the keys that are newer in the store. A compaction removes older records first.
         ReadKeys((at, stored) =>
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -90,22 +91,28 @@ internal sealed class EtcdSnapshot : IDisposable
                 return;
             }
 
+            var hash = new HashCode();
+            hash.AddBytes(key);
             if (Read(new RangeRequest(KeyRange.Of(key.ToArray()))).Keys is not [var own])
             {
-                var hash = new HashCode();
-                hash.AddBytes(key);
                 _ = at.IsTombstone ? undeleted.Remove(hash.ToHashCode()) : undeleted.Add(hash.ToHashCode());
             }
             else if ((own.Revision.Main, own.Revision.Sub).CompareTo((at.Main, at.Sub)) is <= 0 and var order)
             {
                 sameCount++;
+                outdated.Remove(hash.ToHashCode());
                 difference = order == 0 && own.ReadStored().SequenceEqual(stored) ? null : $"etcd has another change at revision {at.Main}";
+            }
+            else
+            {
+                outdated.Add(hash.ToHashCode());
             }
         });
         var ownCount = Read(new RangeRequest(Replica.AllKeys) { CountOnly = true }).Count;
         return difference
             ?? (undeleted.Count > 0 ? $"etcd has {undeleted.Count} more keys at revision {revision}"
             : CompactedRevision <= revision && sameCount != ownCount ? $"etcd lacks {ownCount - sameCount} keys at revision {revision}"
+            : outdated.Count > 0 ? $"etcd lacks the last change of {outdated.Count} keys at revision {revision}"
             : null);
 
         V3Result.Found Read(RangeRequest request) => (V3Result.Found)store.Range(request with { Revision = revision });

@@ -36,7 +36,8 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
             await timeline.LeaveAsync(evidence);
         }
 
-        var overlap = FindOverlap(header.Revision);
+        // A lower term proves nothing: a member that has caught up by a Raft snapshot reports its old one until the next entry.
+        var overlap = header.Term < timeline.End?.Raft.Term ? null : FindOverlap(header.Revision);
         if (overlap is null && taker.Pause > TimeSpan.Zero)
         {
             throw new IOException($"the agent needs another snapshot, and waits {Math.Ceiling(taker.Pause.TotalSeconds)} s to spare etcd.");
@@ -44,7 +45,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
 
         // The watch begins before the snapshot, so it has nothing to catch up on afterwards.
         var position = overlap - 1 ?? header.Revision;
-        await using var feed = new RevisionFeed(etcd, position, agent, cancellationToken);
+        await using var feed = new RevisionFeed(etcd, header, position, agent, cancellationToken);
         try
         {
             if (overlap is not null || await JoinBySnapshotAsync(etcd, header.Revision, raft, cancellationToken))
@@ -52,7 +53,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
                 await ReadFeedAsync(etcd, feed, position, stopping, cancellationToken);
             }
         }
-        catch (EtcdException ended) when (ended.NeedsSnapshot || ended.CompactedRevision > _compactedRevision)
+        catch (EtcdException ended) when (ended.NeedsSnapshot || ended.CompactedRevision > Math.Max(_compactedRevision, 0))
         {
             _needsSnapshot |= ended.NeedsSnapshot;
             _compactedRevision = Math.Max(_compactedRevision, ended.CompactedRevision);
@@ -80,7 +81,8 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         await Task.Delay(StatusLagMax, agent.Time, cancellationToken); // A member may report an index just after it has applied it.
         return await IsBelowAsync() ? "its Raft log has begun again" : null;
 
-        async Task<bool> IsBelowAsync() => RaftCount.Of(header, (await etcd.ReadStatusAsync(cancellationToken)).RaftIndex).IsBelow(known);
+        async Task<bool> IsBelowAsync() =>
+            RaftCount.Of(header, (await etcd.ReadStatusAsync(cancellationToken)).RaftIndex).IndexOverRevision < known.IndexOverRevision;
     }
 
     /// <summary>Returns where a watch must start to repeat some of the replica's revisions; null if it takes a snapshot.</summary>
@@ -94,6 +96,11 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
 
         // Older etcds drop the deletions of the compacted revision itself. An empty store is the start of every history.
         var start = Math.Max(replica.FindOverlap(), _compactedRevision + 1);
+        if (_compactedRevision > 1 && start == _compactedRevision + 1 && replica.Revision - start + 1 < agent.Options.OverlapRevisions / 4)
+        {
+            return null; // A few equal writes, such as heartbeats, may follow a difference that etcd has compacted.
+        }
+
         return start <= replica.Revision || (replica.Revision == 1 && start == 2) ? start : null;
     }
 
@@ -129,6 +136,8 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
                 return true;
             }
         }
+
+        taker.ShortenPause();
 
         var reader = new QueueReader(missed, old!, old!.Revision); // The chain continues, so it has a replica.
         QueueOutcome outcome;
@@ -242,7 +251,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
             {
                 appender.IsInDoubt = false;
                 _unsavedSnapshotMs = snapshot.Time.Ms;
-                taker.ResetPause();
+                taker.ShortenPause();
                 return true;
             }
         }

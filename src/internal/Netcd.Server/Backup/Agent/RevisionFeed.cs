@@ -24,13 +24,19 @@ internal sealed class RevisionFeed : IAsyncDisposable
     private readonly CancellationTokenSource _end;
     private readonly Dictionary<long, long> _knownTtls = [];
     private Batch _batch = new();
+    private EtcdHeader _header;
     private long _revision;
     private long _heardAt;
 
-    /// <summary>Starts the feed with the revision after <paramref name="revision"/>.</summary>
-    public RevisionFeed(IEtcdConnection etcd, long revision, AgentContext agent, CancellationToken cancellationToken)
+    /// <summary>Starts the feed.</summary>
+    /// <param name="etcd">The member.</param>
+    /// <param name="header">That of the read on which the decision to watch it rests.</param>
+    /// <param name="revision">The revision before the first.</param>
+    /// <param name="agent">The agent.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    public RevisionFeed(IEtcdConnection etcd, EtcdHeader header, long revision, AgentContext agent, CancellationToken cancellationToken)
     {
-        (_etcd, _revision, _agent) = (etcd, revision, agent);
+        (_etcd, _header, _revision, _agent) = (etcd, header, revision, agent);
         _heardAt = agent.Time.GetTimestamp();
         _end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Queue = new ArrivalQueue(agent.Folder);
@@ -114,7 +120,16 @@ internal sealed class RevisionFeed : IAsyncDisposable
 
             var startedAt = _agent.Time.GetTimestamp();
             var time = _agent.Clock.Read();
+            var seenRevision = Math.Max(_header.Revision, Volatile.Read(ref _revision));
             var header = await _etcd.ReadAsync(_end.Token);
+
+            // The connection to a gRPC proxy outlives the member behind it.
+            if (header.Cluster != _header.Cluster || header.Term < _header.Term || header.Revision < seenRevision)
+            {
+                throw new EtcdException($"{_etcd.Endpoint} now responds with another cluster ID, or with a lower term or revision");
+            }
+
+            _header = header;
             Add(new Confirmation(startedAt, time, header.Revision, RaftCount.Of(header, raftIndex)));
             await Task.Delay(ReadInterval, _agent.Time, _end.Token);
         }

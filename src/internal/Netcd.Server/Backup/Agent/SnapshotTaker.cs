@@ -25,6 +25,7 @@ internal sealed class SnapshotTaker
     private long _usedMs;
     private long _attemptMs;
     private long _pauseMs;
+    private long _downloadMs;
 
     public SnapshotTaker(AgentContext agent)
     {
@@ -47,10 +48,11 @@ internal sealed class SnapshotTaker
         _agent.Folder.WriteNote(UsedNote, timeMs);
     }
 
-    /// <summary>Ends the backoff, since a snapshot has shown that all is well.</summary>
-    public void ResetPause()
+    /// <summary>Ends the backoff, since a snapshot has shown that all is well. The next only waits to keep etcd's load low.</summary>
+    public void ShortenPause()
     {
-        _pauseMs = 0;
+        const int PausePerDownload = 10;
+        _pauseMs = Math.Min(PausePerDownload * _downloadMs, PauseMsMax);
         _agent.Folder.WriteNote(PauseNote, _pauseMs);
     }
 
@@ -73,6 +75,7 @@ internal sealed class SnapshotTaker
         try
         {
             var time = await DownloadAsync(etcd, cancellationToken);
+            _downloadMs = MsSince(_attemptMs);
             return await _agent.Threads.CallAsync(() => new EtcdSnapshot(folder, time));
         }
         catch

@@ -35,7 +35,7 @@ public sealed class LeaderExitTests
         await using var cluster = await ProcessCluster.StartAsync(
             ProcessClusterOptions.Of(TestServers.Netcd, members: 3) with { ExtraFlags = ["--election-timeout=5000"] });
         var leader = await cluster.LeaderAsync();
-        var follower = (await cluster.FollowersAsync()).First();
+        var follower = (await cluster.FollowersAsync())[0];
         await follower.PutAsync("/ready", "1");
         leader.Pause();
         var patient = follower.PutAsync("/patient", "1");

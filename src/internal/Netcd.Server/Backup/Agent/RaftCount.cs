@@ -2,7 +2,7 @@ using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Server.Backup.Agent;
 
-/// <summary>Two numbers that grow in one history, and that the restore of a snapshot resets, whatever it does to IDs and revisions.</summary>
+/// <summary>Two numbers that grow in one history, and that a restore resets, whatever it does to IDs and revisions.</summary>
 /// <param name="Term">The Raft term.</param>
 /// <param name="IndexOverRevision">The Raft index minus the revision. Each revision takes an entry, and some entries make none.</param>
 internal readonly record struct RaftCount(ulong Term, long IndexOverRevision)

@@ -31,6 +31,12 @@ internal static class AgentCommand
             return await RawStandardStream.PrintAsync(Help());
         }
 
+        if (parsed is { Positional.Count: > 0, Problems.Count: 0 })
+        {
+            var position = arguments.Count - parsed.Positional.Count + 1; // The word itself may be a password.
+            return await RefuseAsync([$"argument {position} after backup-agent is not a valid flag (remove it)"], InvalidFlags);
+        }
+
         var (flags, problems) = AgentFlags.Read(parsed, variables);
         if (problems.Length > 0)
         {

@@ -87,7 +87,6 @@ internal static class AgentFlags
         [
             .. arguments.Problems.Select(
                 static problem => problem.Replace("netcd --help", "netcd backup-agent --help", StringComparison.Ordinal)),
-            .. arguments.Positional.Select(static word => $"'{StrayText.Sanitize(word)}' is not a valid flag (remove it)"),
             .. member.Problems, .. etcdctl.FindProblems(), .. FindProblems(flags),
         ]);
     }

@@ -14,6 +14,7 @@ public sealed class AgentStartTests
     [InlineData("--backup-ur=b --data-dir=d", "did you mean -backup-url? see netcd backup-agent --help")]
     [InlineData("--backup-url=s3:/b --data-dir=d --user=root --cert=c", "--backup-url is invalid", "--user has no password", "--key need")]
     [InlineData("--backup-url=b --data-dir=d --snapshot-interval=daily", "--snapshot-interval: invalid value")]
+    [InlineData("--user root secret --password=secret", "argument 3 after backup-agent is not a valid flag")]
     public async Task Invalid_flags_are_named_together(string flags, params string[] problems)
     {
         var run = await ChildProcess.RunAsync(
@@ -22,6 +23,7 @@ public sealed class AgentStartTests
 
         Assert.Equal((2, problems.Length), (run.Status, run.Errors.Count(static character => character == '\n')));
         Assert.All(problems, problem => Assert.Contains(problem, run.Errors, StringComparison.Ordinal));
+        Assert.DoesNotContain("secret", run.Errors, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -50,7 +50,7 @@ internal static class AgentFlags
         "command-timeout", "5s", ReadTime, Time, "How long a member may take to respond, before the agent tries the next.");
 
     public static readonly Flag<string> DataDir = new(
-        "data-dir", "", FlagReaders.Text, "Folder for the agent's working files. It needs twice the size of etcd's database.");
+        "data-dir", "", FlagReaders.Text, "Folder for the agent's working files. It needs twice the size of etcd's database, plus 1 GB.");
 
     public static readonly Flag<TimeSpan> SnapshotInterval = V3FlagReaders.Late(
         "snapshot-interval", "24h", ReadTime, Time, "Time between the snapshots that bring the users and roles, and check the keys.");

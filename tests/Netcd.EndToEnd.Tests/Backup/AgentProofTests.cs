@@ -48,8 +48,8 @@ public sealed class AgentProofTests(ITestOutputHelper output)
         var endpoints = $"{first.Url},{second.Url},{third.Url}".Replace("http:", "https:", StringComparison.Ordinal);
         var (certificates, member) = (cluster.Certificates!, cluster.Members[0]);
         var (certFile, keyFile) = certificates.FilesOf("agent");
-        await site.EtcdctlAsync("user", "add", "backup:secret");
-        await site.EtcdctlAsync("user", "grant-role", "backup", "root");
+
+        // The agent logs in as root. Granting that role to a new user has made members of etcd 3.5.30 diverge, also without an agent.
         var marks = new List<(long Revision, string Keys)>();
 
         await StepAsync("kill the agent", site.Kill, () => Restart());
@@ -92,7 +92,7 @@ public sealed class AgentProofTests(ITestOutputHelper output)
         Assert.Contains("DELETE /last/old/2", await site.NetcdctlAsync("archive", "changes", "/last/"), StringComparison.Ordinal);
         await site.NetcdctlAsync("undo", "/last/", $"--revision={marks[^1].Revision}");
         Assert.Equal("", await site.EtcdctlAsync("get", "/last/old/", "--prefix"));
-        Assert.DoesNotMatch("secret|Exception|differs|lacks the moments", site.Log);
+        Assert.DoesNotMatch("root:root|Exception|differs|lacks the moments", site.Log);
         foreach (var etcd in cluster.Members)
         {
             Assert.DoesNotMatch(@"etcd_mvcc_hash(_rev)?_duration_seconds_count [1-9]", (await etcd.GetAsync("/metrics")).Body);
@@ -101,7 +101,7 @@ public sealed class AgentProofTests(ITestOutputHelper output)
         output.WriteLine(site.Log);
 
         void Restart(params string[] flags) =>
-            site.Start([$"--endpoints={endpoints}", $"--cert={certFile}", $"--key={keyFile}", "--user=backup:secret", .. flags]);
+            site.Start([$"--endpoints={endpoints}", $"--cert={certFile}", $"--key={keyFile}", "--user=root:root", .. flags]);
 
         // Each step begins with a new process, which is at the first member.
         async Task StepAsync(string name, Action cause, Action repair, bool isMember = false, string? unhealthy = null)

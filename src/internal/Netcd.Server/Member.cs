@@ -557,7 +557,11 @@ public sealed class Member : IAsyncDisposable
             _parts.Membership, _parts.VersionChoice, proposer, _installer, _parts.Leaders, _parts.Peers, _parts.Lifetime, _parts.Options,
             _parts.Clock, _parts.Logger)
         {
-            OnCaughtUp = () => _parts.Inbox.Post(_parts.Node.OnCaughtUp),
+            OnCaughtUp = () =>
+            {
+                V3.Corruption.Hashes.OnCaughtUp();
+                _parts.Inbox.Post(_parts.Node.OnCaughtUp);
+            },
             History = History,
             Contact = _parts.LeaderContact,
         };

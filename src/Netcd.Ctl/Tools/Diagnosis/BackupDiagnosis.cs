@@ -5,13 +5,18 @@ internal static class BackupDiagnosis
 {
     private const double LagSecondsMax = 10;
 
-    public static IEnumerable<Finding> Check(IReadOnlyList<MemberHealthMetrics> members) => CheckWriter(members).Concat(
-        members.SelectMany(static member => member.HistoriesLeftBehind).Distinct().Select(static history => new Finding(
+    /// <param name="members">The members that respond.</param>
+    /// <param name="appliedMin">A learner below this index has fallen behind; null if that is unknown.</param>
+    public static IEnumerable<Finding> Check(IReadOnlyList<MemberHealthMetrics> members, double? appliedMin) =>
+    [
+        .. CheckWriter(members, appliedMin),
+        .. members.SelectMany(static member => member.HistoriesLeftBehind).Distinct().Select(static history => new Finding(
             FindingLevel.Warning, $"History {history} of the backup may have writes that this cluster lacks",
             $"\"netcdctl recover\" brings them back. If nobody needs them, run archive dismiss --history {history} with the --backup-url.",
-            Alert.NetcdHistoryLeftBehind)));
+            Alert.NetcdHistoryLeftBehind)),
+    ];
 
-    private static IEnumerable<Finding> CheckWriter(IReadOnlyList<MemberHealthMetrics> members) =>
+    private static IEnumerable<Finding> CheckWriter(IReadOnlyList<MemberHealthMetrics> members, double? appliedMin) =>
         members.All(member => member.IsBackupWriter is null) ? [] : [members.FirstOrDefault(member => member.IsBackupWriter == true) switch
         {
             null => new(
@@ -31,6 +36,9 @@ internal static class BackupDiagnosis
             { IsLearner: true } and ({ HasLeader: false } or { HasStorageFault: true }) => new(
                 FindingLevel.Warning, "The backup may lack writes, because the learner that writes it may not apply them",
                 "The learner's log has the cause, and says what to do."),
+            { IsLearner: true } learner when learner.AppliedIndex < appliedMin => new(
+                FindingLevel.Warning, "The backup may lack writes, because the learner that writes it is behind the leader",
+                "If that lasts, check that the leader can reach the learner's peer URL."),
             { BackupAgeSeconds: { } age } => new(FindingLevel.Good, $"The backup is current: its last write is {age:0} s old"),
             _ => new(FindingLevel.Warning, "The backup is just starting on the member that writes it", "Check again shortly."),
         }];

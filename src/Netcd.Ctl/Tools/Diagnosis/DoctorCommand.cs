@@ -136,7 +136,9 @@ internal static class DoctorCommand
         findings.AddRange(named.SelectMany(member => DifferenceDiagnosis.CheckLearner(member.Name, member.Probe.Metrics, members)));
         findings.AddRange(MixedClusterDiagnosis.Check(reached));
         findings.AddRange(SettingsDiagnosis.Check(named));
-        findings.AddRange(BackupDiagnosis.Check([.. examined.Select(member => member.Response?.Metrics).OfType<MemberHealthMetrics>()]));
+        findings.AddRange(BackupDiagnosis.Check(
+            [.. examined.Select(member => member.Response?.Metrics).OfType<MemberHealthMetrics>()],
+            cluster.CommitIndex - MemberDiagnosis.StandbyLagMax));
         findings.AddRange(V2Diagnosis.Check([.. reached.Select(member => member.Netcd).OfType<NetcdInfo>()]));
         findings.AddRange(await V3Diagnosis.CheckAsync(options, [.. named.Where(member => member.Probe.ServesV3)], cluster.Space));
         findings.AddRange(PrefixDiagnosis.CheckQuotas(reached.Select(member => member.Metrics)));

@@ -10,7 +10,7 @@ internal static class MemberDiagnosis
     private const double SlowSyncSeconds = 0.05;
     private const double DiskUsageWarning = 0.8;
     private const double V2MemoryWarning = 0.8;
-    private const ulong StandbyLagMax = 1000;
+    public const ulong StandbyLagMax = 1000;
 
     private static readonly TimeSpan ClockSkewMax = TimeSpan.FromSeconds(1);
 

@@ -45,7 +45,9 @@ internal sealed record ComparedMember(TrialMember Member, PeerComparison Compari
         var name = Member.Name;
         if (Comparison.Last is not { } last)
         {
-            yield return CheckFinding.Unknown($"{name}: not compared since the learner started (a large database takes a second per MiB)");
+            yield return CheckFinding.Unknown(
+                $"{name}: not compared since the learner started (a large database takes a second per MiB). "
+                + "With compare-computed-hashes: false, it takes etcd 3.5.10 or later, and two compactions of writes from the trial");
         }
         else if (Comparison.EqualSince is { } first)
         {

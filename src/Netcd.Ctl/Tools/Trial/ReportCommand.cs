@@ -16,6 +16,9 @@ internal static class ReportCommand
     /// <summary>What a round of comparisons may take, beside the pause of a second per MiB before it.</summary>
     private static readonly TimeSpan RoundMax = TimeSpan.FromMinutes(5);
 
+    private static readonly TimeSpan CatchUpMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+
     public static async Task<int> RunAsync(Invocation call, TrialCluster cluster)
     {
         var name = call.Flags.Text("name");
@@ -23,6 +26,8 @@ internal static class ReportCommand
         var learner = cluster.Learners.FirstOrDefault(member => member.Name == name)
             ?? (cluster.Learners is [var only] && !call.Flags.IsGiven("name") ? only : null)
             ?? throw TrialCommands.Refusal($"the cluster has no learner {name}. \"netcdctl trial begin\" adds one");
+        var appliedMin = cluster.Voters.Max(static voter => voter.Probe?.Metrics.AppliedIndex);
+        learner = await WaitForIndexAsync(call, cluster, learner, appliedMin);
         if (learner is not { IsNetcd: true, Probe: { } probe })
         {
             throw TrialCommands.Refusal(
@@ -44,21 +49,37 @@ internal static class ReportCommand
         var ageMax = 2 * (RoundMax + TimeSpan.FromSeconds((probe.Metrics.V3Bytes ?? 0) / MiB));
         return new TrialReport(learner, etcds,
         [
-            ("Learner", [.. CheckLearner(learner, probe)]),
+            ("Learner", [CheckLearner(learner, probe, appliedMin)]),
             ("Keys", [.. etcds.SelectMany(etcd => etcd.Describe(now, ageMax))]),
             ("Swap", [.. await CheckAlarmsAsync(cluster), .. CheckSwap(cluster, probe).Distinct()]),
-            ("Backup", [.. CheckBackup(probe.Metrics)]),
+            ("Backup", [.. CheckBackup(probe.Metrics, appliedMin)]),
             ("Memory and disk", [.. etcds.Select(static etcd => etcd.Member).Prepend(learner).Select(DescribeUsage)]),
         ]).Print(call);
     }
 
-    /// <summary>Whatever ails the learner leaves its evidence incomplete.</summary>
-    private static IEnumerable<CheckFinding> CheckLearner(TrialMember learner, MemberProbeResult probe) => probe.Metrics switch
+    /// <summary>In a busy cluster, a sound learner is a moment behind. One that hears the leader but gets no snapshot stays so.</summary>
+    private static async Task<TrialMember> WaitForIndexAsync(Invocation call, TrialCluster cluster, TrialMember learner, double? index)
     {
-        { HasLeader: false } => [CheckFinding.Unknown($"{learner.Name} has no leader, so it gets no writes")],
+        var startedAt = call.Clock.GetTimestamp();
+        while (learner is { IsNetcd: true, Probe.Metrics: { HasLeader: true, HasStorageFault: false } metrics }
+            && metrics.AppliedIndex < index && call.Clock.GetElapsedTime(startedAt) < CatchUpMax)
+        {
+            await Task.Delay(PollInterval, call.Clock);
+            learner = await TrialMember.ProbeAsync(cluster.GuestOptions, learner.Entry);
+        }
+
+        return learner;
+    }
+
+    /// <summary>Whatever ails the learner leaves its evidence incomplete.</summary>
+    private static CheckFinding CheckLearner(TrialMember learner, MemberProbeResult probe, double? appliedMin) => probe.Metrics switch
+    {
+        { HasLeader: false } => CheckFinding.Unknown($"{learner.Name} has no leader, so it gets no writes"),
         { HasStorageFault: true } =>
-            [CheckFinding.Unknown($"{learner.Name} has a problem with its disk or its files (\"netcdctl doctor\" explains it)")],
-        _ => [CheckFinding.Ok($"{learner.Name} runs netcd {probe.Netcd?.Version}, and is at revision {probe.Metrics.Revision:0}")],
+            CheckFinding.Unknown($"{learner.Name} has a problem with its disk or its files (\"netcdctl doctor\" explains it)"),
+        { AppliedIndex: var index } when index < appliedMin =>
+            CheckFinding.Unknown($"{learner.Name} is {appliedMin - index:0} or more entries behind the voters"),
+        _ => CheckFinding.Ok($"{learner.Name} runs netcd {probe.Netcd?.Version}, and is at revision {probe.Metrics.Revision:0}"),
     };
 
     /// <summary>CORRUPT says that members differ, maybe since the last comparison.</summary>
@@ -124,9 +145,9 @@ internal static class ReportCommand
     }
 
     /// <summary>The backup is no condition of a swap, so its faults are warnings here.</summary>
-    private static IEnumerable<CheckFinding> CheckBackup(MemberHealthMetrics learner) =>
+    private static IEnumerable<CheckFinding> CheckBackup(MemberHealthMetrics learner, double? appliedMin) =>
     [
-        .. BackupDiagnosis.Check([learner])
+        .. BackupDiagnosis.Check([learner], appliedMin)
             .Select(static found => found.Level == FindingLevel.Good
                 ? CheckFinding.Ok(found.Text)
                 : CheckFinding.Warning($"{found.Text}. {found.Advice}"))

@@ -122,6 +122,7 @@ internal sealed class AttributePublisher(
             var proposal = proposals.ProposeAsync(command); // Completes when the member stops.
             if (await Task.WhenAny(proposal, restored) != proposal)
             {
+                await WaitForLeaderToSendAsync();
                 continue; // The snapshot may cover the entry, which would then never be applied here.
             }
 

@@ -37,6 +37,7 @@ internal sealed class HashComparison(
     private readonly Dictionary<MemberId, long> _askedCompactions = [];
     private Dictionary<MemberId, int> _attemptsLeft = [];
     private DateTimeOffset? _scrubEnd = readScrubEnd();
+    private long _caughtUpRevision = long.MaxValue;
 
     /// <inheritdoc cref="CorruptionCheckOptions.AsksForComputedHashes"/>
     public required bool AsksForComputedHashes { get; init; }
@@ -52,6 +53,9 @@ internal sealed class HashComparison(
 
     /// <inheritdoc cref="StateComparison.Differs"/>
     public bool? Differs(MemberId peer) => _results.TryGetValue(peer, out var last) ? last.Differs : null;
+
+    /// <summary>Notes that this member applies the later revisions itself. It may have copied the earlier ones. Thread-safe.</summary>
+    public void OnCaughtUp() => Volatile.Write(ref _caughtUpRevision, store.CurrentRevision);
 
     /// <summary>Runs one round. A member that differed is compared until it agrees, even if it has become a netcd.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -111,10 +115,12 @@ internal sealed class HashComparison(
             return null;
         }
 
+        // With a long retention, etcd compacts revisions from before the trial. Their hashes alone would pass any learner.
+        var isFirst = !AsksForComputedHashes && OwnRecord is { IsLearner: true } && record.Changes.All(change => change.Peer != peer);
         var hashed = store.CompactionHashes;
         var revision = StoredHashes.Choose(
             prober.Find(peer)?.Program?.Release, hashed.Select(static one => one.Revision), store.CompactedRevision,
-            _askedCompactions.GetValueOrDefault(peer));
+            Math.Max(_askedCompactions.GetValueOrDefault(peer), isFirst ? Volatile.Read(ref _caughtUpRevision) : 0));
         return hashed.Find(one => one.Revision == revision);
     }
 

@@ -13,9 +13,9 @@ internal static class StoredHashes
     /// <param name="etcd">The etcd's release; null if it is unknown.</param>
     /// <param name="hashed">The compactions that this member has hashed, oldest first.</param>
     /// <param name="compacted">The last compaction. The etcd may still be running it, and would then scan.</param>
-    /// <param name="asked">The compaction for which the etcd was last asked, or 0.</param>
-    public static long? Choose(Version? etcd, IEnumerable<long> hashed, long compacted, long asked) =>
+    /// <param name="after">Only a later compaction will do, for example since the etcd was already asked for this one.</param>
+    public static long? Choose(Version? etcd, IEnumerable<long> hashed, long compacted, long after) =>
         etcd >= FirstRelease
-            ? hashed.Where(revision => revision > asked && revision < compacted).Cast<long?>().LastOrDefault()
+            ? hashed.Where(revision => revision > after && revision < compacted).Cast<long?>().LastOrDefault()
             : null;
 }

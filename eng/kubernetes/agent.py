@@ -59,7 +59,9 @@ def prove(machine: Machine) -> None:
     load = Load(api)
     agent.shell(commands_below("On kubeadm", PAGE))
     agent.require_mounts()
-    machine.shell(f"kubectl --kubeconfig /etc/kubernetes/super-admin.conf apply --dry-run=server --validate=strict -f {POD}.yaml")
+    kubectl = "kubectl --kubeconfig /etc/kubernetes/super-admin.conf --namespace kube-system"
+    machine.shell(f"until {kubectl} get serviceaccount default; do sleep 1; done\n"  # The API server admits no pod before that.
+                  f"{kubectl} apply --dry-run=server --validate=strict -f {POD}.yaml")
     require(agent.passes("livenessProbe") and agent.passes("readinessProbe"), "the agent fails its probes")
     report("the API server accepts the manifest, and the agent passes its probes")
 

@@ -31,7 +31,7 @@ public sealed class AgentProofTests(ITestOutputHelper output)
             CertificatesBy = TestServers.Netcdctl,
             HasUsers = true,
             HasCuttableLinks = true,
-            ExtraFlags = ["--bcrypt-cost=4", $"--auth-token-ttl={TokenSeconds}"],
+            ExtraFlags = ["--pre-vote=true", "--bcrypt-cost=4", $"--auth-token-ttl={TokenSeconds}"],
             Configure = static member => member with { HeartbeatMs = 250, ElectionMs = 2500 }, // Other checks load the machine.
         });
         using var disk = new MountedDisk(megabytes: 400);
@@ -78,7 +78,10 @@ public sealed class AgentProofTests(ITestOutputHelper output)
         site.Netcdctl = NetcdRelease.Build(ReleaseBeforeTheAgent).Netcdctl;
         await site.EtcdctlAsync("user", "add", "late:secret");
         Restart("--snapshot-interval=1s");
-        await Poll.UntilLoggedAsync("has the same keys as etcd", () => site.Agent.Errors);
+        var pauseMs = await File.ReadAllTextAsync($"{site.DataDir}/agent-attempt-pause");
+        output.WriteLine($"After the snapshots that the faults have interrupted, the agent pauses for {pauseMs} ms.");
+        await site.UntilAsync(
+            "a snapshot is compared", () => Task.FromResult(site.Agent.Errors.Contains("has the same keys", StringComparison.Ordinal)));
         await WorkAsync("last");
         await site.CatchUpAsync();
         await site.EtcdctlAsync("compaction", $"{marks[^1].Revision}");

@@ -71,7 +71,11 @@ internal sealed class AgentSite(ProcessCluster cluster) : IDisposable
     /// <summary>Waits until the backup is current, and has all that was written before this call.</summary>
     public async Task CatchUpAsync()
     {
-        var revision = (long)JsonNode.Parse(await EtcdctlAsync("get", "none", "--write-out=json"))!["header"]!["revision"]!;
+        var json = "";
+        await UntilAsync(
+            "etcd has a leader",
+            async () => await Record.ExceptionAsync(async () => json = await EtcdctlAsync("get", "none", "--write-out=json")) is null);
+        var (revision, _) = KeysIn(json);
         await UntilAsync(
             $"the backup has revision {revision}",
             async () => await ReadMetricAsync("netcd_backup_revision") == revision && (await GetAsync("/health")).Status == 200);

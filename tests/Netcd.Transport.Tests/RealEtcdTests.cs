@@ -38,7 +38,7 @@ public sealed partial class RealEtcdTests
     public async Task Every_validation_of_the_peer_port_responds_byte_for_byte_as_etcd_does()
     {
         await using var cluster = await TwoMemberCluster.StartAsync();
-        var removed = await AddAndRemoveMemberAsync(cluster.Etcd);
+        var removed = await AddAndRemoveMemberAsync(cluster);
         var receiver = new RecordingReceiver { Removed = [removed] };
         await using var twin = await PeerHost.StartAsync(
             cluster.Host.Options with { Id = cluster.EtcdId, PeerUrls = [PeerHost.NewUrl()] }, receiver);
@@ -56,14 +56,18 @@ public sealed partial class RealEtcdTests
         log.Has("(stream Message reader)") && log.Has("(stream MsgApp v2 reader)")
         && log.Has("(stream Message writer)") && log.Has("(stream MsgApp v2 writer)");
 
-    private static async Task<MemberId> AddAndRemoveMemberAsync(ServerProcess etcd)
+    private static async Task<MemberId> AddAndRemoveMemberAsync(TwoMemberCluster cluster)
     {
-        var added = await etcd.SendAsync(RawRequest.Create(
+        var added = await cluster.Etcd.SendAsync(RawRequest.Create(
             "POST", "/v2/members", [("Content-Type", "application/json")], """{"peerURLs":["http://127.0.0.1:1"]}"""));
         Assert.True(added.Status == 201, added.Body);
         using var json = JsonDocument.Parse(added.Body);
         var id = json.RootElement.GetProperty("id").GetString() ?? "";
-        var removal = await etcd.SendAsync(RawRequest.Create("DELETE", $"/v2/members/{id}", headers: [], body: null));
+
+        // etcd 3.4 responds before its Raft has learned that the addition is applied, and until then it drops the next change of
+        // members in silence. Raft has learned it once a later entry is applied.
+        Assert.NotNull(await cluster.TryPutAsync());
+        var removal = await cluster.Etcd.SendAsync(RawRequest.Create("DELETE", $"/v2/members/{id}", headers: [], body: null));
         Assert.True(removal.Status == 204, removal.Body);
         return new MemberId(Convert.ToUInt64(id, fromBase: 16));
     }

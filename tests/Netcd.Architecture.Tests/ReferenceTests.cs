@@ -2,7 +2,7 @@ using System.Xml.Linq;
 
 namespace Netcd.Architecture.Tests;
 
-/// <summary>Enforces the layering: project references point down, never up or sideways. See the diagram in docs/architecture.md.</summary>
+/// <summary>Enforces the layering: project references point down, never up or sideways. See docs/dev/architecture.md.</summary>
 public sealed class ReferenceTests
 {
     /// <summary>Each product project and the projects that it may reference. Add new projects here.</summary>
@@ -153,12 +153,12 @@ public sealed class ReferenceTests
     [Fact]
     public void Every_package_is_documented_in_the_list_of_dependencies()
     {
-        var explained = File.ReadAllText(Path.Combine(Repository.Root, "docs", "dependencies.md"));
+        var explained = File.ReadAllText(Path.Combine(Repository.Root, "docs", "dev", "dependencies.md"));
 
         Assert.Empty(
             from project in Repository.Projects
             from package in project.Packages
             where !explained.Contains(package, StringComparison.Ordinal)
-            select $"{package}, which {project.Name} uses, has no line in docs/dependencies.md");
+            select $"{package}, which {project.Name} uses, has no line in docs/dev/dependencies.md");
     }
 }

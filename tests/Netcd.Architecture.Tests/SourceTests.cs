@@ -83,7 +83,7 @@ public sealed partial class SourceTests
     [Fact]
     public void The_page_of_dependencies_lists_each_use_of_a_private_API()
     {
-        var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "dependencies.md"));
+        var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "dev", "dependencies.md"));
 
         Assert.Empty(
             from file in Files

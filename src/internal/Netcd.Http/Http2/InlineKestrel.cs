@@ -11,7 +11,7 @@ namespace Netcd.Http.Http2;
 /// <summary>Makes Kestrel's HTTP/2 use the <see cref="RunQueue"/> in place of the thread pool (decision 83).</summary>
 /// <remarks>
 /// None of this is public API. On another runtime Kestrel keeps the pool, and calls only cost more. Its inline mode alone would run
-/// handlers and its write loop within its locks: see also <see cref="WriteLoopContext"/>. docs/dependencies.md says what to check at an
+/// handlers and its write loop within its locks: see also <see cref="WriteLoopContext"/>. docs/dev/dependencies.md says what to check at an
 /// upgrade.
 /// </remarks>
 internal static class InlineKestrel

@@ -53,6 +53,8 @@ internal sealed class NetcdProcess : IDisposable
     private readonly LowWakeupTimeProvider _time = new();
     private readonly MeterReader _meters = new();
     private readonly StatefulSetMember? _statefulSet;
+    private readonly string? _notifySocket = Environment.GetEnvironmentVariable("NOTIFY_SOCKET");
+    private StartTimeoutExtender? _startTimeout;
     private AuditFile? _audit;
     private LimitsFileReloader? _limits;
     private TelemetryExport? _telemetry;
@@ -102,6 +104,7 @@ internal sealed class NetcdProcess : IDisposable
     public void Dispose()
     {
         _statefulSet?.Dispose();
+        _startTimeout?.Dispose();
         _audit?.Dispose();
         _limits?.Dispose();
         _telemetry?.Dispose();
@@ -228,7 +231,13 @@ internal sealed class NetcdProcess : IDisposable
 
     private async Task<MemberHost> StartMemberAsync(PeerTls dialing, RejoinTls rejoining, ListenPorts ports, TlsFileReloader peerTls)
     {
-        var dependencies = new HostDependencies { Time = _time };
+        var files = new PhysicalFileSystem();
+        if (_notifySocket is [_, ..])
+        {
+            _startTimeout = new StartTimeoutExtender(_notifySocket, () => files.TransferredBytes, TimeProvider.System, _logger);
+        }
+
+        var dependencies = new HostDependencies { Time = _time, Files = files };
         var options = MemberOptionsFactory.Create(_settings);
         var v3 = _settings.V3 is { Jwt: { } jwt } // First of all, so that a wrong key leaves no trace in the cluster.
             ? _settings.V3.Options with { JwtKey = JwtKeyLoader.Load(_settings.NameOf(V3Flags.Token), jwt) }
@@ -425,7 +434,8 @@ internal sealed class NetcdProcess : IDisposable
     {
         HostLog.Ready(_logger);
         StartupLog.WriteServing(_settings.ClientUrls, _logger);
-        SystemdNotification.SendReady(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), _logger);
+        _startTimeout?.Dispose();
+        SystemdNotification.SendReady(_notifySocket, _logger);
     }
 
     private int ExitCodeOf(Task<MemberStopReason> completion)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Sockets;
+using System.Text;
 using Microsoft.Extensions.Logging;
 
 namespace Netcd.Hosting;
@@ -7,7 +8,11 @@ namespace Netcd.Hosting;
 /// <summary>Notifies systemd, or any other program that set NOTIFY_SOCKET, that the server is ready (sd_notify(3)).</summary>
 internal static class SystemdNotification
 {
-    public static void SendReady(string? socketPath, ILogger logger) => Send(socketPath, "READY=1"u8, logger);
+    public static void SendReady(string? socketPath, ILogger logger) => TrySend(socketPath, "READY=1"u8, logger);
+
+    /// <summary>Moves the deadline of the start to this long from now, unless it is later. systemd 236 and later do that.</summary>
+    public static bool TryExtendTimeout(string socketPath, TimeSpan time, ILogger logger) =>
+        TrySend(socketPath, Encoding.ASCII.GetBytes($"EXTEND_TIMEOUT_USEC={(long)time.TotalMicroseconds}"), logger);
 
     /// <summary>Shows that the process runs, as often as the unit's <c>WatchdogSec=</c> needs. Returns null if it has none.</summary>
     public static ITimer? StartWatchdog(IReadOnlyDictionary<string, string> variables, TimeProvider time, ILogger logger)
@@ -16,16 +21,16 @@ internal static class SystemdNotification
         var socketPath = variables.GetValueOrDefault("NOTIFY_SOCKET");
         return long.TryParse(variables.GetValueOrDefault("WATCHDOG_USEC"), CultureInfo.InvariantCulture, out var microseconds)
             ? time.CreateTimer(
-                _ => Send(socketPath, "WATCHDOG=1"u8, logger), state: null, TimeSpan.Zero,
+                _ => TrySend(socketPath, "WATCHDOG=1"u8, logger), state: null, TimeSpan.Zero,
                 TimeSpan.FromMicroseconds(microseconds / PingsPerTimeout))
             : null;
     }
 
-    private static void Send(string? socketPath, ReadOnlySpan<byte> message, ILogger logger)
+    private static bool TrySend(string? socketPath, ReadOnlySpan<byte> message, ILogger logger)
     {
         if (string.IsNullOrEmpty(socketPath))
         {
-            return;
+            return false;
         }
 
         try
@@ -35,10 +40,12 @@ internal static class SystemdNotification
             using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
             socket.Connect(new UnixDomainSocketEndPoint(path));
             socket.Send(message);
+            return true;
         }
         catch (Exception failure) when (failure is SocketException or ArgumentException) // ArgumentException: invalid socket name.
         {
             HostLog.SystemdFailed(logger, failure.Message);
+            return false;
         }
     }
 }

@@ -203,11 +203,15 @@ public class MvccReader
     /// <summary>Hashes all readable records up to a revision.</summary>
     /// <param name="revision">The revision, or 0 for the current one.</param>
     /// <param name="error">The reason, if there is no hash.</param>
+    /// <param name="cancellationToken">Ends the scan.</param>
     /// <returns>Null if the revision is compacted or in the future.</returns>
-    public MvccHash? Hash(long revision, out V3Error error) => Hash(revision, readsValues: true, out error);
+    public MvccHash? Hash(long revision, out V3Error error, CancellationToken cancellationToken = default) =>
+        Hash(revision, readsValues: true, out error, cancellationToken);
 
-    /// <summary>Returns the same as <see cref="Hash(long, out V3Error)"/>, but from the checksums of the saved values.</summary>
-    public MvccHash? HashChecksums(long revision, out V3Error error) => Hash(revision, readsValues: false, out error);
+    /// <summary>Returns the same hash, but from the checksums of the saved values.</summary>
+    /// <inheritdoc cref="Hash(long, out V3Error, CancellationToken)"/>
+    public MvccHash? HashChecksums(long revision, out V3Error error, CancellationToken cancellationToken = default) =>
+        Hash(revision, readsValues: false, out error, cancellationToken);
 
     private protected ValuePins ReplacePins()
     {
@@ -216,7 +220,7 @@ public class MvccReader
         return pins;
     }
 
-    private MvccHash? Hash(long revision, bool readsValues, out V3Error error)
+    private MvccHash? Hash(long revision, bool readsValues, out V3Error error, CancellationToken cancellationToken)
     {
         using var pin = PinValues();
         var data = Data;
@@ -229,7 +233,8 @@ public class MvccReader
         }
 
         var at = revision == 0 ? view.Current : revision;
-        var hash = MvccHasher.Hash(data.Log.Blocks, at, view.Compacted, view.HasKeys(at), readsValues ? null : data.Log.Values.File);
+        var checksums = readsValues ? null : data.Log.Values.File;
+        var hash = MvccHasher.Hash(data.Log.Blocks, at, view.Compacted, view.HasKeys(at), checksums, cancellationToken);
         return new MvccHash(hash, view.Compacted, view.Current);
     }
 

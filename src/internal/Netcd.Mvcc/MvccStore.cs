@@ -250,7 +250,7 @@ public sealed class MvccStore : MvccReader
     /// <param name="previous">The compacted revision before it.</param>
     public CompactionHash RecordCompactionHash(long previous)
     {
-        var hash = new CompactionHash(Data.Log.Blocks, CompactedRevision, previous, PinValues());
+        var hash = new CompactionHash(Data.Log.Blocks, CompactedRevision, previous, PinValues(), Data.Log.Values.File);
         CompactionHashes = [.. CompactionHashes.TakeLast(CompactionHashesMax - 1), hash];
         return hash;
     }

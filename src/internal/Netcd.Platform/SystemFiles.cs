@@ -62,6 +62,11 @@ public abstract class SystemFiles
     /// <summary>Returns whether a byte is in the page cache; false if the system cannot tell. It costs more than reading it.</summary>
     public virtual bool IsCached(SafeFileHandle file, long offset) => false;
 
+    /// <summary>Begins to read exactly these bytes into the page cache. Does nothing where the system cannot do that.</summary>
+    public virtual void Prefetch(SafeFileHandle file, long offset, int bytes)
+    {
+    }
+
     /// <summary>Returns how much of this process's files the system can cache; null if it does not report it.</summary>
     public virtual long? MeasurePageCache() => null;
 

@@ -9,6 +9,7 @@ using Netcd.Server.Snapshots;
 using Netcd.Server.Startup;
 using Netcd.Server.Storage;
 using Netcd.Server.V2;
+using Netcd.Server.V3.Leases;
 
 namespace Netcd.Server;
 
@@ -124,7 +125,7 @@ internal sealed class DriverComponents
         };
         state.V3Store.OnLongWork = Driver.ServeHeartbeats;
         shared.Receiver.Connect(Driver, new SnapshotReceiver(
-            directory, Driver, state.V2Store, shared.Inbox, shared.Lifetime, options.Threads, options.Memory, logger),
+            directory, Driver, state.V2Store, shared.Inbox, shared.Lifetime, options.Threads, options.Memory, shared.Time, logger),
             failures);
 
         void TickRaft()
@@ -218,6 +219,12 @@ internal sealed class DriverComponents
             _shared.Scrubber.Tick,
             TickHeap,
         ];
+        if (backend is not null)
+        {
+            jobs.Add(new RenewalConnection(
+                _shared.Progress, _shared.Membership, _shared.Inquiry, _shared.Time, _shared.Logger, _shared.Lifetime.Stopping).Tick);
+        }
+
         if (_shared.Options.AvoidsLeadership)
         {
             jobs.Add(new LeadershipReturn(_shared.Node, _shared.Successors, _shared.Options.ElectionTicks, _shared.Logger).Tick);

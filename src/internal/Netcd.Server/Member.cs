@@ -564,6 +564,9 @@ public sealed class Member : IAsyncDisposable
             },
             History = History,
             Contact = _parts.LeaderContact,
+            Progress = new JoinProgress(
+                () => _parts.Receiver.SnapshotProgress, () => (_parts.Progress.AppliedIndex, _parts.LeaderContact.LeaderCommit),
+                _parts.Time, _parts.Logger),
         };
         StartedWithoutQuorum = publisher.StartedWithoutQuorum;
         if (!Repair.Started.IsCompleted)

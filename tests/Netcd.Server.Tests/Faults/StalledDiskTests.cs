@@ -70,6 +70,31 @@ public sealed class StalledDiskTests
     }
 
     [Fact]
+    public async Task A_small_put_passes_the_large_ones_that_wait_for_a_commit()
+    {
+        var disk = new MemoryFileSystem();
+        var memory = new MemoryBudget(160 * MemoryBudget.MiB);
+        await using var running = await RunningMember.StartAsync(
+            disk, new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true, Memory = memory });
+        using var stall = new SyncStall(disk, suffix: "/db");
+
+        await PutAsync(memory.UnsavedBytesMax);
+        Assert.Equal((true, false), (Admits(1000), Admits(100_000)));
+
+        await PutAsync(memory.CommitBytes);
+        Assert.False(Admits(1000));
+
+        async Task PutAsync(long bytes) => Assert.IsType<ProposalResult.V3Applied>(await running.Member.Proposals.ProposeRequestAsync(
+            EntryKind.Put, V3ReplicationTests.Put("k", new string('x', (int)bytes)), int.MaxValue, CancellationToken.None));
+
+        bool Admits(long bytes)
+        {
+            using var room = new Server.Scheduling.Reservation();
+            return running.Member.V3.Quota.TryReserve(room, bytes);
+        }
+    }
+
+    [Fact]
     public async Task A_long_commit_that_makes_progress_is_no_stall()
     {
         var disk = new MemoryFileSystem();

@@ -112,6 +112,7 @@ public sealed class EntryFuzzTests
         var image = await member.V3.FreezeBackendAsync();
         image.Write(new ArrayBufferWriter<byte>());
         var store = member.V3.Store;
-        return $"{store.CurrentRevision} {store.Hash(revision: 0, out _)} {image.Hash()} {string.Join(',', member.V3.AlarmNames.Order())}";
+        var alarms = string.Join(',', member.V3.AlarmNames.Order());
+        return $"{store.CurrentRevision} {store.Hash(revision: 0, out _)} {image.Hash(CancellationToken.None)} {alarms}";
     }
 }

@@ -38,6 +38,19 @@ public sealed class LeaseForwardingTests : IAsyncLifetime
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
+    public async Task Each_follower_connects_once_to_each_new_leader_before_any_renewal()
+    {
+        await _cluster.TickAsync(20);
+        _cluster.Network.RenewalConnections.Clear();
+
+        Assert.True(await _cluster.TickUntilDoneAsync(_leader.TransferLeadershipAsync(_follower.Id)));
+        await _cluster.TickAsync(20);
+
+        var url = _follower.Cluster.Members[_follower.Id].PeerUrls.Single();
+        Assert.Equal([url, url], _cluster.Network.RenewalConnections);
+    }
+
+    [Fact]
     public async Task Renewals_that_wait_for_a_paused_leader_share_a_request()
     {
         Serve(takesBatches: true);

@@ -72,6 +72,41 @@ public sealed class BackendCommitTests
     }
 
     [Fact]
+    public async Task The_hash_of_a_compaction_reads_no_value()
+    {
+        await using var running = await RunningMember.StartAsync(_files, Small);
+        await FillAsync(running, 'a');
+        var store = running.Member.V3.Store;
+        var expected = store.Hash(revision: 0, out _);
+        await CompactAsync(running);
+        var reads = 0;
+        _files.OnRead = (_, _, _) => reads++;
+
+        Assert.Equal((expected?.Hash, 0), (((MvccStore)store).RecordCompactionHash(previous: -1).Compute(), reads));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_hash_stops_when_its_caller_has_left(bool isOfWholeFile)
+    {
+        await using var running = await RunningMember.StartAsync(_files, Small);
+        await FillAsync(running, 'a');
+        var image = await running.Member.V3.FreezeBackendAsync();
+        using var left = new CancellationTokenSource();
+        var readBytes = 0;
+        _files.OnRead = (_, _, bytes) =>
+        {
+            readBytes += bytes;
+            left.Cancel();
+        };
+
+        Assert.Throws<OperationCanceledException>(
+            () => isOfWholeFile ? image.Hash(left.Token) : running.Member.V3.Store.Hash(revision: 0, out _, left.Token)?.Hash);
+        Assert.InRange(readBytes, 1, Keys * ValueBytes / 10);
+    }
+
+    [Fact]
     public async Task The_file_shrinks_after_a_compaction_but_not_before_its_readers_are_gone()
     {
         await using var running = await RunningMember.StartAsync(_files, Small);
@@ -202,9 +237,9 @@ public sealed class BackendCommitTests
         await Poll.UntilAsync("the compaction has run", CompactedAsync, () => $"{CountRevisions()} revisions");
 
         Assert.False(writing.IsCompleted);
-        var received = await download.Blobs.ReadAllAsync().ToListAsync();
+        var received = await download.Parts.ReadAllAsync().ToListAsync();
         await writing;
-        Assert.True(expected.WrittenSpan.SequenceEqual([.. received.SelectMany(static blob => blob)]));
+        Assert.True(expected.WrittenSpan.SequenceEqual([.. received.SelectMany(static part => part)]));
         Assert.Equal(0, running.Log.Count("although a slow range"));
         Assert.DoesNotContain(_files.List(Path.GetDirectoryName(Db)!), static name => name.Contains("backup", StringComparison.Ordinal));
 

@@ -37,6 +37,8 @@ internal sealed class MemoryFile(MemoryFileSystem fileSystem, MemoryNode node, s
 
     public bool IsCached(long offset) => fileSystem.IsCached?.Invoke(Path, offset, 1) != false;
 
+    public void Prefetch(long offset, int bytes) => fileSystem.OnPrefetch?.Invoke(offset, bytes);
+
     public void Write(long offset, ReadOnlySpan<byte> data)
     {
         if (fileSystem.HasNoRoomFor?.Invoke(Path) == true)

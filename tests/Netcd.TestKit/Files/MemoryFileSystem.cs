@@ -38,6 +38,9 @@ public sealed class MemoryFileSystem : IFileSystem
     /// <summary>Gets the path, offset and length of each read that succeeds.</summary>
     public Action<string, long, int>? OnRead { get; set; }
 
+    /// <summary>Gets the offset and length of each read that is announced.</summary>
+    public Action<long, int>? OnPrefetch { get; set; }
+
     /// <summary>Decides by path, offset and length whether a read needs no wait for the disk. By default none does.</summary>
     public Func<string, long, int, bool>? IsCached { get; set; }
 

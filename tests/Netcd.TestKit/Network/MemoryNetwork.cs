@@ -61,6 +61,9 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
     /// <summary>What single peer URLs report instead of <see cref="Status"/>.</summary>
     public ConcurrentDictionary<string, byte[]?> StatusAt { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The peer URL of each connection that a follower has opened ahead of its renewals.</summary>
+    public ConcurrentQueue<string> RenewalConnections { get; } = [];
+
     /// <summary>Serves every status request instead, in its own time.</summary>
     public Func<Task<byte[]?>>? ServeStatus { get; set; }
 
@@ -161,6 +164,12 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
     public Task<byte[]?> GetPiecesAsync(
         string peerUrl, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
         ServePieces(peerUrl, request);
+
+    public Task<RemoteVersion?> ConnectForRenewalsAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        RenewalConnections.Enqueue(peerUrl);
+        return Task.FromResult<RemoteVersion?>(null);
+    }
 
     public Task<byte[]?> SendLeaseRequestAsync(
         string peerUrl, string path, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>

@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Security.Cryptography;
+using System.Text;
 using Google.Protobuf;
 using Netcd.Api.V3.Auth;
 using Netcd.Api.V3.Messages;
@@ -19,6 +21,7 @@ internal sealed class BackupCalls(Member member, ResponseHeaders headers, CallAu
         var startedAt = member.Clock.GetTimestamp();
         var (image, values, remaining) = await FreezeAsync(call);
         var version = member.StorageVersion?.ToString() ?? "";
+        var versionBytes = Encoding.UTF8.GetBytes(version);
         var header = headers.At(image.Revision);
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var download = member.V3.CreateDownload(cancellation.Token);
@@ -26,14 +29,16 @@ internal sealed class BackupCalls(Member member, ResponseHeaders headers, CallAu
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         try
         {
-            await foreach (var bytes in download.Blobs.ReadAllAsync(cancellationToken))
+            await foreach (var part in download.Parts.ReadAllAsync(cancellationToken))
             {
-                var blob = UnsafeByteOperations.UnsafeWrap(bytes);
-                hash.AppendData(blob.Span);
-                remaining -= blob.Length;
-                await call.SendAndFlushAsync(
-                    new SnapshotResponse { Header = header, RemainingBytes = (ulong)remaining, Blob = blob, Version = version });
-                header = null;
+                hash.AppendData(part);
+                for (var start = 0; start < part.Count; start += SnapshotDownload.BlobBytes)
+                {
+                    await call.SendAsync(Encode(part.Slice(start, Math.Min(SnapshotDownload.BlobBytes, part.Count - start))));
+                }
+
+                ArrayPool<byte>.Shared.Return(part.Array!); // It has one.
+                await call.FlushAsync();
                 await Task.Yield(); // Otherwise a client that keeps up with the writer would hold this thread until the end.
             }
 
@@ -44,6 +49,25 @@ internal sealed class BackupCalls(Member member, ResponseHeaders headers, CallAu
             await cancellation.CancelAsync();
             await writing;
             member.V3.MvccCounters.Times.RecordSnapshot(member.Clock.GetElapsedTime(startedAt));
+        }
+
+        V3Response Encode(ArraySegment<byte> blob)
+        {
+            remaining -= blob.Count;
+            if (header is null)
+            {
+                return new BlobResponse(remaining, blob, versionBytes);
+            }
+
+            var first = new SnapshotResponse
+            {
+                Header = header,
+                RemainingBytes = (ulong)remaining,
+                Blob = UnsafeByteOperations.UnsafeWrap(blob),
+                Version = version,
+            };
+            header = null;
+            return new MessageResponse(first);
         }
     }
 

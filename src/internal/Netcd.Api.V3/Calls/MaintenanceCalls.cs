@@ -54,7 +54,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
     {
         await member.Threads.SwitchFor(KvWorkEstimate.ForFullScan(member.V3.Store), call.CancellationToken);
         var startedAt = member.Clock.GetTimestamp();
-        if (member.V3.Store.Hash(request.Revision, out var error) is not { } hash)
+        if (member.V3.Store.Hash(request.Revision, out var error, call.CancellationToken) is not { } hash)
         {
             throw RpcErrors.Of(error);
         }
@@ -77,7 +77,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
         using var values = member.V3.Store.PinValues();
         var image = await member.V3.FreezeBackendAsync();
         await member.Threads.SwitchFor(KvWorkEstimate.ForFullScan(member.V3.Store), call.CancellationToken);
-        var hash = image.Hash();
+        var hash = image.Hash(call.CancellationToken);
         member.V3.MvccCounters.Times.RecordHash(member.Clock.GetElapsedTime(startedAt));
         return new HashResponse { Header = headers.AtCurrentRevision(), Hash = hash };
     }

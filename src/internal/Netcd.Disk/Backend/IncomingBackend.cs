@@ -40,6 +40,15 @@ public sealed class IncomingBackend : IDisposable
     /// <inheritdoc cref="DataDirectoryOptions.Timed"/>
     internal Action<DiskOperation, TimeSpan>? Timed { get; init; }
 
+    /// <summary>Returns the size that the meta pages at its start announce; null until they are written, or if they are invalid.</summary>
+    public long? TryReadExpectedBytes()
+    {
+        Span<byte> page = stackalloc byte[BoltMeta.Bytes];
+        return _file.Read(offset: 0, page) == page.Length && BoltMeta.Read(page, _path) is { } meta
+            ? (long)meta.Pages * meta.PageBytes
+            : null;
+    }
+
     /// <summary>Reads the members and the cluster version, once the file is fully received.</summary>
     /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
     public BackendMembership ReadMembership()

@@ -32,7 +32,7 @@ public static class SnapshotBackend
     /// <summary>
     /// Computes etcd's hash of all keys and values in such a file, except the consistent index, which differs between members.
     /// </summary>
-    public static uint Hash(BackendMembership cluster, IReadOnlyList<BucketSource> revisions)
+    public static uint Hash(BackendMembership cluster, IReadOnlyList<BucketSource> revisions, CancellationToken cancellationToken)
     {
         var crc = 0U;
         foreach (var bucket in
@@ -41,6 +41,7 @@ public static class SnapshotBackend
             crc = Crc32C.Update(crc, Encoding.ASCII.GetBytes(bucket.Name));
             bucket.Read((key, value) =>
             {
+                cancellationToken.ThrowIfCancellationRequested();
                 if (bucket.Name != BackendSchema.MetaBucket || !key.SequenceEqual(ConsistentIndex))
                 {
                     crc = Crc32C.Update(Crc32C.Update(crc, key), value);

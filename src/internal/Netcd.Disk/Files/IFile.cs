@@ -18,6 +18,11 @@ public interface IFile : IDisposable
     /// <summary>Whether a byte is known to be in the page cache. Some file systems refuse every <see cref="TryReadCached"/>.</summary>
     bool IsCached(long offset) => false;
 
+    /// <summary>Announces a read. The system then fetches only these bytes from the disk, instead of guessing what follows.</summary>
+    void Prefetch(long offset, int bytes)
+    {
+    }
+
     /// <summary>Writes all data in one system call, extending the file as needed.</summary>
     void Write(long offset, ReadOnlySpan<byte> data);
 

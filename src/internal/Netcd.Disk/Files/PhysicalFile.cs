@@ -4,7 +4,7 @@ using Netcd.Platform;
 namespace Netcd.Disk.Files;
 
 /// <summary>An open file on the real file system.</summary>
-internal sealed class PhysicalFile(string path, FileStream stream) : IFile
+internal sealed class PhysicalFile(PhysicalFileSystem fileSystem, string path, FileStream stream) : IFile
 {
     private readonly SafeFileHandle _handle = stream.SafeFileHandle;
 
@@ -29,6 +29,7 @@ internal sealed class PhysicalFile(string path, FileStream stream) : IFile
                 total += count;
             }
 
+            fileSystem.CountTransfer(total);
             return total;
         }
         catch (Exception failure) when (SystemErrors.IsIoError(failure))
@@ -41,11 +42,14 @@ internal sealed class PhysicalFile(string path, FileStream stream) : IFile
 
     public bool IsCached(long offset) => SystemFiles.Current.IsCached(_handle, offset);
 
+    public void Prefetch(long offset, int bytes) => SystemFiles.Current.Prefetch(_handle, offset, bytes);
+
     public void Write(long offset, ReadOnlySpan<byte> data)
     {
         try
         {
             RandomAccess.Write(_handle, data, offset);
+            fileSystem.CountTransfer(data.Length);
         }
         catch (Exception failure) when (SystemErrors.IsIoError(failure))
         {

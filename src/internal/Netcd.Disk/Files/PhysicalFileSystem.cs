@@ -8,8 +8,13 @@ public sealed class PhysicalFileSystem : IFileSystem
 {
     private const string LabelAttribute = "user.netcd";
 
+    private long _transferredBytes;
+
     /// <summary>Whether <see cref="FileOpenMode.CreateShared"/> creates a private file too.</summary>
     public bool IsAlwaysPrivate { get; init; }
+
+    /// <summary>How much of its files was read and written, apart from reads that bypass the page cache or may not wait.</summary>
+    public long TransferredBytes => Volatile.Read(ref _transferredBytes);
 
     private static SystemFiles Files => SystemFiles.Current;
 
@@ -17,11 +22,13 @@ public sealed class PhysicalFileSystem : IFileSystem
     {
         FileOpenMode.Uncached => new UncachedFile(path, Files.OpenUnlocked(path, FileAccess.Read)),
         FileOpenMode.Observe =>
-            new PhysicalFile(path, new FileStream(Files.OpenUnlocked(path, FileAccess.Read), FileAccess.Read, bufferSize: 0)),
-        FileOpenMode.Read => new PhysicalFile(path, Files.Open(path, FileAccess.Read)),
-        FileOpenMode.Edit => new PhysicalFile(path, Files.Open(path, FileAccess.ReadWrite)),
-        _ => new PhysicalFile(path, Files.Create(path, isPrivate: IsAlwaysPrivate || use == FileOpenMode.CreatePrivate)),
+            new PhysicalFile(this, path, new FileStream(Files.OpenUnlocked(path, FileAccess.Read), FileAccess.Read, bufferSize: 0)),
+        FileOpenMode.Read => new PhysicalFile(this, path, Files.Open(path, FileAccess.Read)),
+        FileOpenMode.Edit => new PhysicalFile(this, path, Files.Open(path, FileAccess.ReadWrite)),
+        _ => new PhysicalFile(this, path, Files.Create(path, isPrivate: IsAlwaysPrivate || use == FileOpenMode.CreatePrivate)),
     });
+
+    internal void CountTransfer(int bytes) => Interlocked.Add(ref _transferredBytes, bytes);
 
     public bool FileExists(string path) => Attributes(path) is { } found && !found.HasFlag(FileAttributes.Directory);
 

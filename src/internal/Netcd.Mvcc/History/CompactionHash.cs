@@ -10,7 +10,7 @@ public sealed class CompactionHash
     private readonly Lazy<uint?> _hash;
     private volatile bool _isComputed;
 
-    internal CompactionHash(BlockList blocks, long revision, long previous, ValuePin values)
+    internal CompactionHash(BlockList blocks, long revision, long previous, ValuePin values, IValueFile? checksums)
     {
         (Revision, Previous) = (revision, previous);
         _hash = new(() =>
@@ -19,7 +19,7 @@ public sealed class CompactionHash
             {
                 // If no key is left, etcd releases disagree on whether the survivors of the previous compaction count.
                 return previous <= 0 || HasKeys(blocks, revision)
-                    ? MvccHasher.Hash(blocks, revision, previous, hasKeys: true, checksums: null)
+                    ? MvccHasher.Hash(blocks, revision, previous, hasKeys: true, checksums, CancellationToken.None)
                     : null;
             }
             finally
@@ -38,7 +38,7 @@ public sealed class CompactionHash
 
     public bool IsComputed => _isComputed;
 
-    /// <summary>Returns the hash, or null if it is not comparable. The first call scans all records.</summary>
+    /// <summary>Returns the hash, or null if it is not comparable. The first call scans all records, but reads no saved value.</summary>
     public uint? Compute() => _hash.Value;
 
     private static bool HasKeys(BlockList blocks, long revision)

@@ -24,11 +24,15 @@ internal struct MvccHasher
     /// <param name="compacted">The compacted revision.</param>
     /// <param name="hasKeys">Whether any key exists at <paramref name="revision"/>.</param>
     /// <param name="checksums">If set, the values in this file are not read: their checksums give the same hash.</param>
-    public static uint Hash(BlockList blocks, long revision, long compacted, bool hasKeys, IValueFile? checksums)
+    /// <param name="cancellationToken">Ends the scan.</param>
+    public static uint Hash(
+        BlockList blocks, long revision, long compacted, bool hasKeys, IValueFile? checksums, CancellationToken cancellationToken)
     {
         var hasher = new MvccHasher();
         foreach (var record in new RecordCursor(blocks, from: 0, revision))
         {
+            cancellationToken.ThrowIfCancellationRequested();
+
             // etcd omits the records that a compaction at this revision would remove, unless it would remove all of them.
             if (record.Main > compacted || (record.IsNewestAt(compacted) && (!hasKeys || record.IsNewestAt(revision))))
             {

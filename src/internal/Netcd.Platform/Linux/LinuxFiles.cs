@@ -87,6 +87,13 @@ internal sealed class LinuxFiles() : UnixFiles(CloseOnExec, DirectoryOnly)
         return isCached;
     }
 
+    /// <remarks>The read that follows finds its pages, and so starts no read-ahead.</remarks>
+    public override void Prefetch(SafeFileHandle file, long offset, int bytes)
+    {
+        const int WillNeed = 3;
+        _ = LinuxCalls.Advise(file, offset, bytes, WillNeed);
+    }
+
     public override long? MeasurePageCache() => PageCacheRoom.OfThisProcess.Measure();
 
     public override void Sync(SafeFileHandle file) =>

@@ -23,6 +23,10 @@ internal static class MemberInquiry
         this IClusterInquiry inquiry, MemberRecord member, TimeSpan timeout, CancellationToken cancellationToken) =>
         AskAsync(member, url => inquiry.GetStatusAsync(url, timeout, cancellationToken));
 
+    public static Task<RemoteVersion?> ConnectForRenewalsAsync(
+        this IClusterInquiry inquiry, MemberRecord member, TimeSpan timeout, CancellationToken cancellationToken) =>
+        AskAsync(member, url => inquiry.ConnectForRenewalsAsync(url, timeout, cancellationToken));
+
     public static Task<byte[]?> SendLeaseRequestAsync(
         this IClusterInquiry inquiry, MemberRecord member, string path, ReadOnlyMemory<byte> request, TimeSpan timeout,
         CancellationToken cancellationToken) =>

@@ -4,6 +4,7 @@ using Netcd.Raft.Messages;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Netcd010;
 using Netcd.Server.Proposals;
+using Netcd.Server.Snapshots;
 using Netcd.Transport;
 
 namespace Netcd.Server.Driver;
@@ -19,6 +20,9 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
     public Func<Message, bool> Admits { get; init; } = static _ => true;
 
     public bool IsReceivingSnapshot => _snapshots is { IsReceiving: true };
+
+    /// <inheritdoc cref="SnapshotReceiver.Progress"/>
+    public SnapshotProgress? SnapshotProgress => _snapshots?.Progress;
 
     /// <summary>Call it before any message can arrive.</summary>
     public void Connect(MemberDriver driver, SnapshotReceiver snapshots, LeaderFailureDetector failures)

@@ -30,14 +30,19 @@ internal sealed class SnapshotReceiver(
     MemberLifetime life,
     IMemberThreads threads,
     MemoryBudget memory,
+    TimeProvider time,
     ILogger logger)
 {
     private const int BufferBytes = 64 * 1024;
 
     private int _receivingCount;
+    private volatile SnapshotProgress _progress = new(StartedAt: 0);
 
     /// <summary>Whether a snapshot is arriving or being loaded. Any thread.</summary>
     public bool IsReceiving => Volatile.Read(ref _receivingCount) > 0;
+
+    /// <summary>How far that snapshot is; null without one. Any thread.</summary>
+    public SnapshotProgress? Progress => IsReceiving ? _progress : null;
 
     /// <summary>Completes when Raft has processed the snapshot. Any thread.</summary>
     /// <exception cref="IOException">The snapshot could not be stored.</exception>
@@ -67,14 +72,16 @@ internal sealed class SnapshotReceiver(
         var file = directory.ReceiveSnapshot();
         var backend = directory.ReceiveBackend();
         Message? message = null;
+        var progress = _progress = new SnapshotProgress(time.GetTimestamp());
         Interlocked.Increment(ref _receivingCount);
         try
         {
-            var bytes = await CopyAsync(buffer => data.ReadAsync(buffer, cancellationToken), file.Data);
+            var bytes = await CopyAsync(buffer => data.ReadAsync(buffer, cancellationToken), file.Data, CountData);
             message = readMessage();
             var metadata = message.Snapshot ?? throw new IOException("the message has no snapshot");
             MemberLog.ReceivesSnapshot(logger, metadata.Id.Index, message.From);
-            var backendBytes = backend is null ? 0 : await CopyAsync(readBackend, backend.Data);
+            var backendBytes = backend is null ? 0 : await CopyAsync(readBackend, backend.Data, count => CountBackend(bytes, count));
+            _progress = progress with { IsLoading = true };
             await threads.SwitchFor(new LongWork(estimateNs: backendBytes), CancellationToken.None);
             return new ReceivedSnapshot(message, file, backend, Load(file, backend, metadata, bytes, backendBytes));
         }
@@ -107,9 +114,21 @@ internal sealed class SnapshotReceiver(
         {
             Interlocked.Decrement(ref _receivingCount);
         }
+
+        void CountData(long bytes) => _progress = progress = progress with { Bytes = bytes };
+
+        void CountBackend(long dataBytes, long bytes)
+        {
+            if (progress.ExpectedBytes == 0 && backend.TryReadExpectedBytes() is { } expected)
+            {
+                progress = progress with { ExpectedBytes = dataBytes + expected };
+            }
+
+            CountData(dataBytes + bytes);
+        }
     }
 
-    private static async Task<long> CopyAsync(Func<Memory<byte>, ValueTask<int>> readAsync, IBufferWriter<byte> to)
+    private static async Task<long> CopyAsync(Func<Memory<byte>, ValueTask<int>> readAsync, IBufferWriter<byte> to, Action<long> onCopied)
     {
         var total = 0L;
         while (true)
@@ -123,6 +142,7 @@ internal sealed class SnapshotReceiver(
 
             to.Advance(count);
             total += count;
+            onCopied(total);
         }
     }
 

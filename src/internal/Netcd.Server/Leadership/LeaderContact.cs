@@ -13,6 +13,10 @@ internal sealed class LeaderContact(ClusterMembership membership, RaftProgress p
     private readonly TimeSpan _silenceMax = PeerTimeouts.Extend(TimeSpan.FromSeconds(5), electionTimeout);
 
     private long _heardAt = time.GetTimestamp();
+    private ulong _leaderCommit;
+
+    /// <summary>The commit index in the last append. A follower's own does not pass the end of its log.</summary>
+    public ulong LeaderCommit => Volatile.Read(ref _leaderCommit);
 
     /// <summary>Whether a leader is known, and has not been silent for long.</summary>
     public bool HasLeader => progress.Leader != MemberId.None && !(KeepsLeader && time.GetElapsedTime(HeardAt) > _silenceMax);
@@ -27,6 +31,11 @@ internal sealed class LeaderContact(ClusterMembership membership, RaftProgress p
         if (message.Type is MessageType.Heartbeat or MessageType.Append or MessageType.Snapshot)
         {
             Volatile.Write(ref _heardAt, time.GetTimestamp());
+        }
+
+        if (message.Type is MessageType.Append)
+        {
+            Volatile.Write(ref _leaderCommit, message.Commit);
         }
     }
 

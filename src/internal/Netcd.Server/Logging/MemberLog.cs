@@ -257,6 +257,21 @@ internal static partial class MemberLog
             + "and that the cluster still lists this member")]
     public static partial void PublishWaitsForLeader(ILogger logger, MemberId leader);
 
+    [LoggerMessage(EventId = 7411, Level = LogLevel.Information,
+        Message = "receiving the leader's snapshot: {Megabytes} of {TotalMegabytes} MB at {Rate:0.0} MB/s, {TimeLeft}")]
+    public static partial void ReceivesSnapshotPart(ILogger logger, long megabytes, long totalMegabytes, double rate, string timeLeft);
+
+    [LoggerMessage(EventId = 7412, Level = LogLevel.Information,
+        Message = "receiving the leader's snapshot: {Megabytes} MB at {Rate:0.0} MB/s; its size is not known yet")]
+    public static partial void ReceivesSnapshotOfUnknownSize(ILogger logger, long megabytes, double rate);
+
+    [LoggerMessage(EventId = 7413, Level = LogLevel.Information, Message = "loading the leader's snapshot of {Megabytes} MB")]
+    public static partial void LoadsSnapshot(ILogger logger, long megabytes);
+
+    [LoggerMessage(EventId = 7414, Level = LogLevel.Information,
+        Message = "catching up with the leader: {Entries} entries behind, applying {Rate} a second, {TimeLeft}")]
+    public static partial void CatchesUp(ILogger logger, ulong entries, long rate, string timeLeft);
+
     [LoggerMessage(EventId = 7191, Level = LogLevel.Warning,
         Message = "the leader {Leader} has not connected to this member's peer URL {PeerUrls}, and so cannot send it the data. Check "
             + "that this URL matches --listen-peer-urls, and that the firewall and the peer certificates let the leader connect")]

@@ -12,6 +12,8 @@ public readonly record struct MemoryBudget(long LimitBytes)
 
     private const long StoreBytesMin = 4 * MiB;
 
+    private const long SmallPutBytesMax = 16 * 1024;
+
     /// <summary>v2 keys and log entries take this many times their size in a file.</summary>
     private const long LoadFactor = 3;
 
@@ -55,6 +57,10 @@ public readonly record struct MemoryBudget(long LimitBytes)
 
     /// <summary>What two bytes of v2 keys need. Installing a snapshot takes two trees; a start, one with its history and the log.</summary>
     private long V2NeedPerTwoBytes => IsAlone ? 3 : 4;
+
+    /// <summary>Returns how much may be unsaved for a put of some size.</summary>
+    /// <remarks>A bulk load stops at the limit until a whole commit has ended. Small puts have a little more, and so pass it.</remarks>
+    public long UnsavedBytesMaxFor(long putBytes) => UnsavedBytesMax + (putBytes <= SmallPutBytesMax ? CommitBytes : 0);
 
     /// <summary>Returns the limit for v2 keys: what fits into the share that v3 leaves.</summary>
     /// <param name="storeBytes">The <see cref="Mvcc.MvccSize.MemoryBytes"/> of the v3 store.</param>

@@ -158,7 +158,7 @@ public sealed class StorageQuota : IQuota<long>
         var reserved = room.Hold(_budget, bytes);
         var size = _store.ReadSize();
         var fits = FitsQuota(size, reserved, share: 1) && FitsMemory(size, reserved, share: 1);
-        return room.KeepIf(_budget, fits && size.UnsavedBytes <= _memory.UnsavedBytesMax);
+        return room.KeepIf(_budget, fits && size.UnsavedBytes <= _memory.UnsavedBytesMaxFor(bytes));
     }
 
     /// <summary>Proposes the alarm. Concurrent callers share one proposal.</summary>

@@ -36,7 +36,7 @@ public sealed class BackendImage
         SnapshotBackend.Write(_index, _cluster, pacer.Pace(Buckets, isUrgent), output);
 
     /// <summary>Computes etcd's hash of the whole content.</summary>
-    public uint Hash() => SnapshotBackend.Hash(_cluster, _state.ReplicatedBuckets);
+    public uint Hash(CancellationToken cancellationToken) => SnapshotBackend.Hash(_cluster, _state.ReplicatedBuckets, cancellationToken);
 
     /// <summary>Computes the size in bytes. Scans all keys, but reads no value.</summary>
     public long Measure() => SnapshotBackend.Measure(_cluster, Buckets);

@@ -14,22 +14,25 @@ namespace Netcd.Server.Snapshots;
 /// </remarks>
 public sealed class SnapshotDownload
 {
+    /// <summary>The size of a message's share of the file, as in etcd. Each part but the last has whole blobs.</summary>
+    public const int BlobBytes = 32 * 1024;
+
     /// <summary>Further downloads get no spool file, so a compaction may overtake them.</summary>
     private const int SpoolsMax = 8;
 
-    private const int QueuedBlobsMax = 8;
+    private const int QueuedPartsMax = 2;
 
     /// <summary>The spool file is synced in pieces of this size.</summary>
-    private const int BatchBytes = 32 * BlobWriter.BlobBytes;
+    private const int BatchBytes = 4 * PartWriter.PartBytes;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>A client that takes nothing for this long loses its spool file.</summary>
     private static readonly TimeSpan StallTimeMax = TimeSpan.FromMinutes(15);
 
-    private readonly Channel<byte[]> _blobs =
-        Channel.CreateBounded<byte[]>(new BoundedChannelOptions(QueuedBlobsMax) { SingleReader = true, SingleWriter = true });
-    private readonly Queue<byte[]> _unspooled = new();
+    private readonly Channel<ArraySegment<byte>> _parts =
+        Channel.CreateBounded<ArraySegment<byte>>(new BoundedChannelOptions(QueuedPartsMax) { SingleReader = true, SingleWriter = true });
+    private readonly Queue<ArraySegment<byte>> _unspooled = new();
     private readonly ArrayBufferWriter<byte> _batch = new();
     private readonly SpoolFile _spool;
     private readonly StrongBox<int> _spools;
@@ -66,9 +69,10 @@ public sealed class SnapshotDownload
     }
 
     /// <summary>The file's content. A cancellation or a failed read ends it with that exception.</summary>
-    public ChannelReader<byte[]> Blobs => _blobs.Reader;
+    /// <remarks>The reader returns the array of each part to the shared pool.</remarks>
+    public ChannelReader<ArraySegment<byte>> Parts => _parts.Reader;
 
-    /// <summary>Writes the image. The task ends when the last blob is queued, or soon after a cancellation.</summary>
+    /// <summary>Writes the image. The task ends when the last part is queued, or soon after a cancellation.</summary>
     /// <param name="image">The image.</param>
     /// <param name="values">A firm pin from before the image was captured. This method disposes of it.</param>
     public Task RunAsync(BackendImage image, ValuePin values)
@@ -82,9 +86,9 @@ public sealed class SnapshotDownload
         Exception? failure = null;
         try
         {
-            var output = new BlobWriter(Add);
+            var output = new PartWriter(Add);
             image.Write(output, _pacer, isUrgent: () => _values.IsAwaited);
-            output.Flush();
+            output.Finish();
             ReleaseValues();
             Drain();
         }
@@ -96,15 +100,15 @@ public sealed class SnapshotDownload
         ReleaseValues();
         _spool.Dispose();
         ReturnSpool();
-        _blobs.Writer.TryComplete(failure);
+        _parts.Writer.TryComplete(failure);
     }
 
-    private void Add(byte[] blob)
+    private void Add(ArraySegment<byte> part)
     {
         _cancellationToken.ThrowIfCancellationRequested();
         while (_stage != Stage.Spooling)
         {
-            if (_blobs.Writer.TryWrite(blob))
+            if (_parts.Writer.TryWrite(part))
             {
                 return;
             }
@@ -119,7 +123,8 @@ public sealed class SnapshotDownload
             }
         }
 
-        _batch.Write(blob);
+        _batch.Write(part);
+        ArrayPool<byte>.Shared.Return(part.Array!); // It has one.
         if (_batch.WrittenCount >= BatchBytes)
         {
             SpoolBatch();
@@ -164,7 +169,7 @@ public sealed class SnapshotDownload
     private void Drain()
     {
         SendSpooled();
-        Unspool(_batch.WrittenSpan.ToArray());
+        Unspool(_batch.WrittenSpan);
         _batch.ResetWrittenCount();
         SendSpooled();
     }
@@ -189,9 +194,9 @@ public sealed class SnapshotDownload
     {
         while (true)
         {
-            if (_unspooled.TryPeek(out var blob))
+            if (_unspooled.TryPeek(out var part))
             {
-                if (!_blobs.Writer.TryWrite(blob))
+                if (!_parts.Writer.TryWrite(part))
                 {
                     return false;
                 }
@@ -209,18 +214,18 @@ public sealed class SnapshotDownload
         }
     }
 
-    private void Unspool(byte[] content)
+    private void Unspool(ReadOnlySpan<byte> content)
     {
-        foreach (var blob in content.Chunk(BlobWriter.BlobBytes))
+        for (var start = 0; start < content.Length; start += PartWriter.PartBytes)
         {
-            _unspooled.Enqueue(blob);
+            _unspooled.Enqueue(PartWriter.Copy(content[start..Math.Min(start + PartWriter.PartBytes, content.Length)]));
         }
     }
 
     /// <summary>Returns whether the client has made room within a short time.</summary>
     private bool WaitForClient()
     {
-        _room ??= _blobs.Writer.WaitToWriteAsync(CancellationToken.None).AsTask();
+        _room ??= _parts.Writer.WaitToWriteAsync(CancellationToken.None).AsTask();
         var hasRoom = _room.Wait(PollInterval, _cancellationToken);
         _room = hasRoom ? null : _room;
         return hasRoom;

@@ -40,6 +40,8 @@ internal sealed class AttributePublisher(
 
     public required LeaderContact Contact { get; init; }
 
+    public required JoinProgress Progress { get; init; }
+
     /// <summary>Completes when the attributes are applied. Throws if the member stops first.</summary>
     public async Task RunAsync()
     {
@@ -118,6 +120,7 @@ internal sealed class AttributePublisher(
     {
         while (true)
         {
+            Progress.Begin();
             var restored = snapshots.NextRestore;
             var proposal = proposals.ProposeAsync(command); // Completes when the member stops.
             if (await Task.WhenAny(proposal, restored) != proposal)
@@ -144,8 +147,12 @@ internal sealed class AttributePublisher(
                 throw new MemberStartException($"the member stopped before it had published itself: {failed.Cause}");
             }
 
-            MemberLog.PublishFailed(logger, failed.Cause);
-            ReportUnreachableUrl();
+            if (failed == ProposalResult.NoSpace || failed.IsRefusal || !Progress.TryLog())
+            {
+                MemberLog.PublishFailed(logger, failed.Cause);
+                ReportUnreachableUrl();
+            }
+
             if (IsRestartedWithoutLeader && !StartedWithoutQuorum.IsCompleted && History.RefusesLeader)
             {
                 // Its plain reads would show other keys than the cluster has.

@@ -100,6 +100,9 @@ public sealed class ClusterInquiry(TimeSpan electionTimeout, TimeProvider time, 
             cancellationToken,
             PiecesBytesMax);
 
+    public Task<RemoteVersion?> ConnectForRenewalsAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
+        QueryAsync(peerUrl, HttpMethod.Get, "/version", content: null, ReadVersion, timeout, cancellationToken, isForRenewals: true);
+
     public Task<byte[]?> SendLeaseRequestAsync(
         string peerUrl, string path, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
         QueryAsync(
@@ -115,7 +118,8 @@ public sealed class ClusterInquiry(TimeSpan electionTimeout, TimeProvider time, 
             },
             timeout,
             cancellationToken,
-            LeaseResponseBytesMax);
+            LeaseResponseBytesMax,
+            isForRenewals: path == "/leases");
 
     public async Task<bool?> RequestPromotionAsync(
         string peerUrl, MemberId learner, TimeSpan timeout, CancellationToken cancellationToken) =>
@@ -173,7 +177,8 @@ public sealed class ClusterInquiry(TimeSpan electionTimeout, TimeProvider time, 
         Func<HttpResponseMessage, byte[], T?> read,
         TimeSpan timeout,
         CancellationToken cancellationToken,
-        int responseBytesMax = ResponseBytesMax)
+        int responseBytesMax = ResponseBytesMax,
+        bool isForRenewals = false)
         where T : class
     {
         timeout = PeerTimeouts.Extend(timeout, electionTimeout);
@@ -186,7 +191,7 @@ public sealed class ClusterInquiry(TimeSpan electionTimeout, TimeProvider time, 
             {
                 using var request = PeerHttp.CreateRequest(method, url, path);
                 request.Content = content;
-                using var response = await (path == "/leases" ? _renewals : _http).SendAsync(request, linked.Token);
+                using var response = await (isForRenewals ? _renewals : _http).SendAsync(request, linked.Token);
                 await response.Content.LoadIntoBufferAsync(responseBytesMax, linked.Token);
                 return read(response, await response.Content.ReadAsByteArrayAsync(linked.Token));
             }

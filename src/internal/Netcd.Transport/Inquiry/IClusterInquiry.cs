@@ -33,6 +33,10 @@ public interface IClusterInquiry
     /// <summary>Asks the netcd at <paramref name="peerUrl"/> for revisions or entries (<c>POST /netcd/pieces</c>).</summary>
     Task<byte[]?> GetPiecesAsync(string peerUrl, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken);
 
+    /// <summary>Gets the leader's versions over a connection that then stays open for renewals.</summary>
+    Task<RemoteVersion?> ConnectForRenewalsAsync(string peerUrl, TimeSpan timeout, CancellationToken cancellationToken) =>
+        Task.FromResult<RemoteVersion?>(null);
+
     /// <summary>Forwards a v3 lease request to the leader at <paramref name="peerUrl"/>, as etcd 3.4 does.</summary>
     /// <param name="peerUrl">The leader's peer URL.</param>
     /// <param name="path"><c>/leases</c> or <c>/leases/internal</c>.</param>

@@ -37,6 +37,32 @@ public sealed class BackendStoreTests
         }
     }
 
+    [Fact]
+    public void A_compaction_announces_its_reads_and_reads_little_more_than_it_discards()
+    {
+        const int ValueBytes = 5100;
+        using var model = new ModelBackend(seed: 1);
+        model.Append(4000, static _ => ValueBytes);
+        model.Commit();
+        model.Compact(share: 0.01);
+        var announced = new List<(long Start, long End)>();
+        var (reads, unannounced) = (0, 0);
+        model.Disk.OnPrefetch = (offset, bytes) => announced.Add((offset, offset + bytes));
+        model.Disk.OnRead = (_, offset, bytes) =>
+        {
+            reads++;
+            unannounced += announced.Exists(range => range.Start <= offset && offset + bytes <= range.End) ? 0 : 1;
+        };
+
+        model.Commit();
+
+        Assert.Equal(model.State.Compacted, model.Store.CompactedRevision);
+        Assert.InRange(reads, model.State.Dead.Count, 2 * model.State.Dead.Count);
+        Assert.InRange(unannounced, 0, reads / 20);
+        Assert.InRange(announced.Sum(static range => range.End - range.Start), 1, 4 * ValueBytes * model.State.Dead.Count);
+        model.Check();
+    }
+
     [Theory]
     [InlineData(500, 20_000, 0.9)]
     [InlineData(4_050, 6_000, 0.9)]

@@ -396,8 +396,7 @@ public sealed class BackendStore : IDisposable
         Span<byte> key = stackalloc byte[RevisionKey.BytesMax];
         foreach (var group in keys.Groups)
         {
-            var first = group.LeafAt(0);
-            tree.AddChild(first.Values[0].WriteKey(key), group.Branch ?? first.PointerIn(pageBytes));
+            tree.AddChild(group.First.WriteKey(key), group.Branch ?? group.LeafAt(0).PointerIn(pageBytes));
         }
     }
 

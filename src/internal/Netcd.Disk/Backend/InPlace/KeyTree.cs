@@ -6,7 +6,7 @@ internal sealed class KeyTree(LeafGroup[] groups)
 {
     private static long _lastId;
 
-    private readonly StoredValue[] _lastValues = Array.ConvertAll(groups, static group => group.Values[^1]);
+    private readonly StoredValue[] _lastValues = Array.ConvertAll(groups, static group => group.Last);
 
     /// <summary>Unique in the process.</summary>
     public long Id { get; } = Interlocked.Increment(ref _lastId);
@@ -47,7 +47,33 @@ internal sealed class KeyTree(LeafGroup[] groups)
 
     /// <summary>Returns the first leaf that does not end before a revision.</summary>
     public StoredLeaf? FindLeaf(RevisionId id) =>
-        Array.Find(groups, group => !group.Values[^1].Id.IsBefore(id))?.ListLeaves().First(leaf => !leaf.Last.IsBefore(id));
+        Array.Find(groups, group => !group.Last.Id.IsBefore(id))?.ListLeaves().First(leaf => !leaf.Last.IsBefore(id));
+
+    /// <summary>Returns the groups that only an earlier tree has, and those that only this one has. It looks into no other.</summary>
+    public (List<LeafGroup> Removed, List<LeafGroup> Added) CompareWith(ReadOnlySpan<LeafGroup> earlier)
+    {
+        var (removed, added) = (new List<LeafGroup>(), new List<LeafGroup>());
+        for (ReadOnlySpan<LeafGroup> later = groups; earlier.Length > 0 || later.Length > 0;)
+        {
+            if (earlier is [var old, ..] && later is [var same, ..] && old == same)
+            {
+                earlier = earlier[1..];
+                later = later[1..];
+            }
+            else if (later.IsEmpty || (!earlier.IsEmpty && earlier[0].First.Id.IsBefore(later[0].First.Id)))
+            {
+                removed.Add(earlier[0]);
+                earlier = earlier[1..];
+            }
+            else
+            {
+                added.Add(later[0]);
+                later = later[1..];
+            }
+        }
+
+        return (removed, added);
+    }
 
     /// <summary>Returns the first value that is not before a revision, or else the last.</summary>
     private static int Search(ReadOnlySpan<StoredValue> values, RevisionId id)

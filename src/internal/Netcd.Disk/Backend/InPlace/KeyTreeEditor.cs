@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Netcd.Disk.Backend.Bolt;
 using Netcd.Wire.Buckets;
 
@@ -14,7 +13,7 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch, Action<Stored
     private const int LeavesPerRunMax = 1000;
 
     /// <summary>A step of a pass looks at this many revisions at most, which takes some milliseconds.</summary>
-    private const int ScannedPerStepMax = 500_000;
+    public const int ScannedPerStepMax = 500_000;
 
     private readonly List<LeafGroup> _groups = [.. tree.Groups];
     private readonly LeafPacker _packer = new(batch, onDamage);
@@ -71,40 +70,31 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch, Action<Stored
     /// <returns>Where the next step begins; null if this was the last.</returns>
     public RevisionId? Compact(KeyCompaction compaction, RevisionId from, long bytesMax)
     {
-        using var survivors = compaction.ListSurvivors(from.Main).GetEnumerator();
-        var hasSurvivor = survivors.MoveNext();
-        var left = new List<StoredValue>();
-        return Step(from, new RevisionId(compaction.Revision, Sub: 0), bytesMax, pageLimit: long.MaxValue, leaf =>
+        var step = new CompactionStep(_groups, compaction, from, bytesMax, batch);
+        Edit(from, pageLimit: long.MaxValue, leaf =>
         {
-            left.Clear();
-            foreach (var value in leaf.Values)
+            if (step.FindLeft(leaf) is { } left)
             {
-                while (hasSurvivor && survivors.Current.IsBefore(value.Id))
-                {
-                    hasSurvivor = survivors.MoveNext();
-                }
-
-                if (value.Id.IsBefore(from) || value.Id.Main >= compaction.Revision || (hasSurvivor && survivors.Current == value.Id))
-                {
-                    left.Add(value);
-                }
-            }
-
-            if (left.Count == leaf.Values.Length)
-            {
-                _packer.Keep(leaf);
+                _packer.Rewrite(leaf, left);
             }
             else
             {
-                _packer.Rewrite(leaf, CollectionsMarshal.AsSpan(left));
+                _packer.Keep(leaf);
             }
+
+            return leaf.Last != step.Last && leaf.Last.Main < compaction.Revision;
         });
+        return step.Last?.Next;
     }
 
     /// <summary>Takes one step in rewriting the leaves that lack a checksum, and those from a page on that fit in lower pages.</summary>
     /// <returns>Where the next step begins; null if this was the last.</returns>
-    public RevisionId? Shrink(long pageLimit, RevisionId from, long bytesMax) =>
-        Step(from, new RevisionId(long.MaxValue, long.MaxValue), bytesMax, pageLimit, leaf =>
+    public RevisionId? Shrink(long pageLimit, RevisionId from, long bytesMax)
+    {
+        var bytesEnd = batch.ReadBytes + bytesMax; // It writes no more than it reads, which may be slow.
+        var scanned = 0;
+        RevisionId? next = null;
+        Edit(from, pageLimit, leaf =>
         {
             var page = leaf.Offset / batch.PageBytes;
             if (!leaf.HasChecksum || (page >= pageLimit && batch.HasRoomBelow(page, leaf.Pages)))
@@ -116,7 +106,13 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch, Action<Stored
             {
                 _packer.Keep(leaf);
             }
+
+            scanned += leaf.Values.Length;
+            next = batch.ReadBytes >= bytesEnd || scanned >= ScannedPerStepMax ? leaf.Last.Next : null;
+            return next is null;
         });
+        return next;
+    }
 
     /// <summary>Writes the branches of the changed groups.</summary>
     public KeyTree Finish()
@@ -151,13 +147,10 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch, Action<Stored
         return new KeyTree([.. done]);
     }
 
-    /// <summary>Passes the leaves between two revisions to a function, which gives each to the packer, until the step is full.</summary>
-    private RevisionId? Step(RevisionId from, RevisionId end, long bytesMax, long pageLimit, Action<StoredLeaf> edit)
+    /// <summary>Passes the leaves from a revision on to a function, which gives each to the packer, until it returns false.</summary>
+    private void Edit(RevisionId from, long pageLimit, Func<StoredLeaf, bool> edit)
     {
-        var bytesEnd = batch.ReadBytes + bytesMax; // It writes no more than it reads, which may be slow.
-        var scanned = 0;
-        RevisionId? next = null;
-        var position = _groups.FindIndex(group => group.Values is [.., var last] && !last.Id.IsBefore(from));
+        var position = _groups.FindIndex(group => group.LeafCount > 0 && !group.Last.Id.IsBefore(from));
         for (var isOver = position < 0; !isOver; position++)
         {
             var leaves = _groups[position].ListLeaves();
@@ -169,17 +162,7 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch, Action<Stored
                     continue;
                 }
 
-                edit(leaf);
-                scanned += leaf.Values.Length;
-                if (!leaf.Last.IsBefore(end))
-                {
-                    isOver = true;
-                }
-                else if (batch.ReadBytes >= bytesEnd || scanned >= ScannedPerStepMax)
-                {
-                    isOver = true;
-                    next = leaf.Last.Next;
-                }
+                isOver = !edit(leaf);
             }
 
             isOver |= position == _groups.Count - 1;
@@ -195,8 +178,6 @@ internal sealed class KeyTreeEditor(KeyTree tree, PageBatch batch, Action<Stored
 
             _packer.Leaves.Clear();
         }
-
-        return next;
     }
 
     private void ReplaceGroup(int position)

@@ -7,7 +7,7 @@ namespace Netcd.Disk.Backend.InPlace;
 /// <remarks>They share two arrays. With large values, an object for each leaf would double the memory and slow each collection.</remarks>
 internal sealed class LeafGroup
 {
-    private const int OwnBytes = 128;
+    private const int OwnBytes = 184;
 
     private readonly Place[] _leaves;
     private readonly StoredValue[] _values;
@@ -29,6 +29,9 @@ internal sealed class LeafGroup
             _leaves[i] = new Place(leaf.Offset, leaf.Pages, end, leaf.Sum, leaf.HasChecksum);
             HasChecksums &= leaf.HasChecksum;
         }
+
+        (First, Last) = end == 0 ? default : (_values[0], _values[^1]);
+        MemoryBytes = OwnBytes + ((long)_leaves.Length * Place.MemoryBytes) + ((long)_values.Length * StoredValue.MemoryBytes);
     }
 
     public BoltPointer? Branch { get; }
@@ -38,7 +41,13 @@ internal sealed class LeafGroup
     /// <summary>The revisions of all leaves, in order.</summary>
     public ReadOnlySpan<StoredValue> Values => _values;
 
-    public long MemoryBytes => OwnBytes + ((long)_leaves.Length * Place.MemoryBytes) + ((long)_values.Length * StoredValue.MemoryBytes);
+    /// <summary>The ends of <see cref="Values"/>. Each commit passes over all groups, and so touches none of their arrays.</summary>
+    public StoredValue First { get; }
+
+    /// <inheritdoc cref="First"/>
+    public StoredValue Last { get; }
+
+    public long MemoryBytes { get; }
 
     public bool HasChecksums { get; } = true;
 

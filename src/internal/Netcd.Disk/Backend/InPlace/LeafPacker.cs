@@ -10,7 +10,7 @@ namespace Netcd.Disk.Backend.InPlace;
 internal sealed class LeafPacker(PageBatch batch, Action<StoredValue, long> onDamage)
 {
     /// <summary>A sparse leaf takes in its neighbour up to this size.</summary>
-    private const int MergedBytesMax = 64 * 1024;
+    public const int MergedBytesMax = 64 * 1024;
 
     private readonly BoltNode _node = new(BoltLayout.LeafFlag, batch.PageBytes, hasChecksum: true);
     private readonly List<StoredValue> _values = [];
@@ -36,7 +36,7 @@ internal sealed class LeafPacker(PageBatch batch, Action<StoredValue, long> onDa
             _old = new byte[leaf.Bytes];
         }
 
-        batch.Read(leaf.Offset, _old.AsSpan(0, leaf.Bytes));
+        batch.Read(leaf.Offset + left[0].Offset, _old.AsSpan(left[0].Offset..(left[^1].Offset + left[^1].Bytes)));
         foreach (var value in left)
         {
             var bytes = _old.AsSpan(value.Offset, value.Bytes);

@@ -26,6 +26,8 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
 
     public long ReadBytes { get; private set; }
 
+    public ReadPlan Reads { get; } = new(file);
+
     public long FreedBytes => _freed.Sum(static run => (long)run.Pages) * pageBytes;
 
     /// <summary>Called when the disk has completed a read or a sync.</summary>
@@ -70,7 +72,7 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
     /// <summary>Frees pages for the next commit.</summary>
     public void Free(long first, int pages) => _freed.Add((first, pages));
 
-    /// <summary>Reads a node, which this batch may have written.</summary>
+    /// <summary>Reads a part of a node, which this batch may have written.</summary>
     public void Read(long offset, Span<byte> node)
     {
         if (offset < _bufferOffset + _bufferedBytes && _bufferOffset < offset + node.Length)
@@ -78,6 +80,7 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
             Flush();
         }
 
+        Reads.OnRead(offset);
         ReadBytes += node.Length;
         if (file.Read(offset, node) < node.Length)
         {

@@ -16,8 +16,8 @@ public sealed class SavedIndex
     private readonly IFileSystem _fileSystem;
     private readonly string _directory;
     private readonly Lock _gate = new();
-    private readonly HashSet<BoltPointer> _skipped = []; // The groups that cannot be saved.
     private IndexSlots? _slots;
+    private IndexBacklog? _backlog; // That of the slots, from their first step on.
     private long _droppedBytes; // The size of the index that has given way to a full disk.
     private volatile bool _exists;
     private bool _isClosed;
@@ -65,6 +65,7 @@ public sealed class SavedIndex
     {
         using var scope = _gate.EnterScope();
         _slots = null;
+        _backlog = null;
         if (!_isClosed && _exists && _fileSystem.FileExists(Path))
         {
             using var retired = _fileSystem.Retire(Path);
@@ -82,6 +83,7 @@ public sealed class SavedIndex
         using var scope = _gate.EnterScope();
         IFile? file = null;
         _slots = null;
+        _backlog = null;
         LoadedRecords = 0;
         try
         {
@@ -131,14 +133,15 @@ public sealed class SavedIndex
 
         using var file = _fileSystem.Open(Path, isNew ? FileOpenMode.CreatePrivate : FileOpenMode.Edit);
         var slots = _slots ??= IndexSlots.Create(file);
-        var unsaved = AddEntries(file, slots, keys, readHeaders, bytesMax);
+        var backlog = _backlog ??= new IndexBacklog(slots);
+        backlog.Follow(keys);
+        var unsaved = AddEntries(file, slots, backlog, keys, readHeaders, bytesMax);
 
         // An old entry serves the leaves that have not changed, until those have a new one.
-        var branches = keys.Groups.Select(static group => group.Branch).OfType<BoltPointer>().ToHashSet();
-        var stale = slots.All
-            .Where(slot => !branches.Contains(slot.Branch) && (unsaved is not { } next || slot.Last.IsBefore(next))).ToList();
+        var stale = backlog.Stale.Select(slots.Find).OfType<IndexSlot>()
+            .Where(slot => unsaved is not { } next || slot.Last.IsBefore(next)).ToList();
         stale.ForEach(slots.Remove);
-        _skipped.IntersectWith(branches);
+        backlog.Stale.ExceptWith(stale.Select(static slot => slot.Branch));
         if (file.Length > Math.Max(slots.EndOffset, slots.OffsetLimit))
         {
             file.SetLength(Math.Max(slots.EndOffset, file.Length - TruncatedBytesMax));
@@ -155,32 +158,34 @@ public sealed class SavedIndex
     }
 
     /// <returns>The first revision that is left for the next step; null if none is.</returns>
-    private RevisionId? AddEntries(IFile file, IndexSlots slots, KeyTree keys, HeaderSource readHeaders, long bytesMax)
+    private static RevisionId? AddEntries(
+        IFile file, IndexSlots slots, IndexBacklog backlog, KeyTree keys, HeaderSource readHeaders, long bytesMax)
     {
         var buffer = new ArrayBufferWriter<byte>();
         var written = 0L;
-        foreach (var group in keys.Groups)
+        var mayMove = slots.EndOffset > slots.OffsetLimit;
+        foreach (var group in mayMove ? keys.Groups : [.. backlog.Unsaved.OrderBy(static one => (one.First.Id.Main, one.First.Id.Sub))])
         {
-            if (group.Branch is not { } branch || _skipped.Contains(branch) || (slots.Find(branch) is { } saved && !ShouldMove(saved)))
+            if (group.Branch is not { } branch || !(slots.Find(branch) is { } saved ? ShouldMove(saved) : backlog.Unsaved.Contains(group)))
             {
                 continue;
             }
 
             if (written >= bytesMax)
             {
-                return group.Values[0].Id;
+                return group.First.Id;
             }
 
             var entry = IndexEntry.Encode(group, readHeaders, slots.Salt, buffer);
+            backlog.Unsaved.Remove(group);
             if (entry.IsEmpty)
             {
-                _skipped.Add(branch);
-                continue;
+                continue; // It cannot be saved.
             }
 
             var offset = slots.FindRoom(entry.Length);
             file.Write(offset, entry);
-            slots.Add(new IndexSlot(offset, entry.Length, branch, group.Values[0].Id, group.Values[^1].Id));
+            slots.Add(new IndexSlot(offset, entry.Length, branch, group.First.Id, group.Last.Id));
             written += entry.Length;
         }
 

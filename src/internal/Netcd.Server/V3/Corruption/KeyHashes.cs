@@ -31,7 +31,7 @@ public sealed class KeyHashes
 
     /// <summary>Returns the hash that a peer asks for. At a recent compaction it is the recorded one. Thread-safe.</summary>
     /// <param name="revision">The revision, or 0 for the current one.</param>
-    /// <param name="cancellationToken">Skips the scan if it has not begun.</param>
+    /// <param name="cancellationToken">Ends the scan.</param>
     /// <returns>No hash if the revision is compacted or in the future.</returns>
     public async ValueTask<(RemoteHash? Hash, bool IsFuture)> ComputeForPeerAsync(long revision, CancellationToken cancellationToken)
     {
@@ -59,7 +59,7 @@ public sealed class KeyHashes
         var startedAt = _time.GetTimestamp();
         try
         {
-            var hash = _store.HashChecksums(revision, out var error); // A peer that starts waits for it.
+            var hash = _store.HashChecksums(revision, out var error, cancellationToken); // A peer that starts waits for it.
             if (hash is not null)
             {
                 _counts.Times.RecordKeyHash(_time.GetElapsedTime(startedAt));
@@ -91,7 +91,7 @@ public sealed class KeyHashes
     }
 
     /// <summary>Starts to hash the compaction that was just applied, unless the previous hash still runs. Driver thread only.</summary>
-    /// <remarks>That reads every live value, so it is skipped while no member has the check on, and none has asked for a hash.</remarks>
+    /// <remarks>That scans all revisions, so it is skipped while no member has the check on, and none has asked for a hash.</remarks>
     /// <param name="previous">The compacted revision before it.</param>
     internal void RecordCompaction(long previous)
     {

@@ -45,9 +45,10 @@ internal sealed record LoadTestOptions
           --ctl COMMAND      restores the snapshots of "v3scale" (default: etcdutl of Debian's 3.5)
           --pods N           of "kubeday" (default 150000)
           --pod-bytes N      of each (default 6000)
-          --reports N        further keys of 100 bytes, which its phase purge deletes
+          --reports N        further keys of 100 bytes, which its phases purge and undo delete
           --rate N           its writes a second (default 1000)
-          --phases NAMES     its phases (default steady,compact,snapshot,list,reboot,leader,replace,coldlist; also purge)
+          --phases NAMES     its phases (default steady,compact,snapshot,list,reboot,leader,replace,coldlist;
+                             also swap, restart, undo, restore, purge and rollback)
           --clients N        clients of "crowd" (default 5000)
           --events NAMES     events of "crowd", separated by commas (default hiccup,pause,kill,restart,reconnect,dns,delete)
           --largest          search for the largest "crowd" that passes, beginning with --clients

@@ -144,7 +144,7 @@ internal sealed class BenchTarget(string name, string command, LoadTestOptions o
         Extra = [.. member.Extra, .. tls],
     };
 
-    private ServerProgram ProgramOf(string line)
+    public ServerProgram ProgramOf(string line)
     {
         if (!_programs.TryGetValue(line, out var program))
         {

@@ -28,7 +28,9 @@ internal static class Refusals
             ?? Refuse(Is("crowd"), "--round-trip", "its members dial each other by name")
             ?? Refuse(Is("crowd,restore*,v3takeover"), "--volume", "it sets up its own directories")
             ?? Refuse(options.Volume is null, "--fs", "only a --volume has a file system of its own")
-            ?? (Is("kubeday") && options.Volume is null ? "it needs a --volume, such as 125,3000,800" : null)
+            ?? (Is("kubeday") && options.Phases.Intersect(["undo", "restore"]).Any() && !(options.HasBackup && options.IsAlone)
+                ? "its phases undo and restore need --backup and --alone"
+                : null)
             ?? Refuse(Is("restore*"), "--tls,--mtls,--users,--members,--heap,--sync-delay", "it times netcdctl, and no member")
             ?? (Is("repair,restore*") && commands.Any(BenchBinaries.IsEtcd) ? "an etcd cannot do it; add --alone, or name a netcd as --etcd"
                 : (!isV3 || Is("floodv2*")) && !commands.Except(["etcd"]).All(BenchBinaries.ServesV2) ? "this etcd has no v2 API"

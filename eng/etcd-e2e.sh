@@ -4,7 +4,7 @@
 #
 # The first run downloads Go, etcd and its sources from Debian, and builds the tests; nothing is installed. A test counts if
 # Debian's etcd passes it, and that result is cached. A failed test gets a second try, with either server. Exits with 1 if netcd
-# fails a test that docs/compatibility.md does not name. Each test has its own network and process namespace, so this needs root;
+# fails a test that docs/dev/differences.md does not name. Each test has its own network and process namespace, so this needs root;
 # also apt, curl and ip.
 #
 #   NETCD_PROGRAM    another netcd than the one that is built here
@@ -133,7 +133,7 @@ while read -r name _; do
     total=$((total + 1))
     if grep -q ^PASS "$cache/netcd/$name.result"; then
         passed=$((passed + 1))
-    elif grep -qF "\`$name\`" docs/compatibility.md; then
+    elif grep -qF "\`$name\`" docs/dev/differences.md; then
         echo "FAIL $name (known)"
     else
         echo "FAIL $name"

@@ -104,7 +104,7 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
         on_kubernetes("compose", Need.MACHINE, "compose"),
         Check("capacity", Need.MACHINE, ("eng/capacity.sh",), ("eng/capacity",)),
         # One of etcd's tests starts etcdctl 400 times within its own limit of 60 s.
-        Check("etcd-e2e", Need.MACHINE, ("eng/etcd-e2e.sh",), ("eng/etcd-e2e.sh", "docs/compatibility.md")),
+        Check("etcd-e2e", Need.MACHINE, ("eng/etcd-e2e.sh",), ("eng/etcd-e2e.sh", "docs/dev/differences.md")),
         Check("load-search", Need.MACHINE, (f'eng/load-search.sh "$NETCD_PROGRAM" {sample(samples.list_load_seeds())}',),
               ("eng/load-search",)),
         on_kubernetes("node", Need.MACHINE, f"node {sample(samples.list_node_scenarios())}",

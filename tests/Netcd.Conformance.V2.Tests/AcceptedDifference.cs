@@ -1,6 +1,6 @@
 namespace Netcd.Conformance.V2.Tests;
 
-/// <summary>An intentional difference from etcd 3.4.23. <c>docs/compatibility.md</c> has the same list.</summary>
+/// <summary>An intentional difference from etcd 3.4.23. <c>docs/dev/differences.md</c> has the same list.</summary>
 public sealed record AcceptedDifference(string Name, string Reason)
 {
     public static IReadOnlyList<AcceptedDifference> All { get; } =

@@ -7,7 +7,7 @@ public sealed class CompatibilityDocumentTests
     [Fact]
     public void The_document_lists_exactly_the_accepted_differences()
     {
-        var document = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "docs", "compatibility.md"));
+        var document = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "docs", "dev", "differences.md"));
         var section = document.Split("## Accepted differences")[1].Split("## ")[0];
 
         var listed = Regex.Matches(section, "^\\| `([a-z0-9-]+)` \\|", RegexOptions.Multiline)

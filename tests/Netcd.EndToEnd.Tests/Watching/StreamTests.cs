@@ -3,7 +3,7 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.Watching;
 
-/// <summary>Cases in which netcd's streaming watches improve on etcd's. <c>docs/compatibility.md</c> lists each.</summary>
+/// <summary>Cases in which netcd's streaming watches improve on etcd's. <c>docs/dev/differences.md</c> lists each.</summary>
 public sealed class StreamTests
 {
     [Theory]

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Measures netcd beside etcd, and writes the tables of docs/performance.md and the figures and the chart of the READMEs.
 
-Run it as root on an idle machine. NETCD is the native file, with netcdctl beside it. The part "main" takes about ten minutes. The others
+Run it as root on an idle machine. NETCD is the binary, with netcdctl beside it. The part "main" takes about ten minutes. The others
 take as long or less; "kubernetes" needs TMPDIR on a tmpfs.
 A table whose measurement fails stays as it was.
 """
@@ -342,27 +342,35 @@ def read_openssl_version(root: Path) -> str:
     return version[1].decode() if version else "unknown"
 
 
-def describe_run(table: Table, bench: Bench, setup: str) -> str:
+def describe_run(table: Table, bench: Bench, setup: str, page: str) -> str:
+    """Leaves out the sentences that the page's introduction has too."""
     sources = table.sources
-    if not uses_go(sources[0]):
-        only = f" --only {sources[0]}" if len(sources) == 1 else ""
-        return f"The options were `--rounds {bench.rounds} {OPTIONS}{only}`.\n{setup}"
-    image = f", and the image {read_openssl_version(IMAGE_ROOT)}" if any(source.endswith(IN_IMAGE) for source in sources) else ""
-    return f"The options were `--rounds {bench.rounds}`.\n{setup} It had OpenSSL {read_openssl_version(Path('/'))}{image}."
+    options = f"--rounds {bench.rounds}"
+    sentences = setup.splitlines()
+    if uses_go(sources[0]):
+        sentences.append(f"The host had OpenSSL {read_openssl_version(Path('/'))}.")
+    else:
+        options += f" {OPTIONS} --only {sources[0]}" if len(sources) == 1 else f" {OPTIONS}"
+    if any(source.endswith(IN_IMAGE) for source in sources):
+        sentences.append(f"The image had OpenSSL {read_openssl_version(IMAGE_ROOT)}.")
+    introduction = " ".join(page.partition("\n## ")[0].split())
+    return "\n".join([f"The options were `{options}`.", *[sentence for sentence in sentences if sentence not in introduction]])
 
 
 def describe_setup(netcd: Path) -> str:
     def read_version(program: Path) -> str:
-        version = read_output(program, "--version").splitlines()[0].split(": ")[1]
-        return re.sub(r"(?<=commit \w{8})\w+", "", version)
+        return read_output(program, "--version").splitlines()[0].split(": ")[1]
 
+    version = read_version(netcd)
+    commit = re.search(r"commit \w{8}", version)
     model = re.search(r"^model name\s*: (.+)$", Path("/proc/cpuinfo").read_text(), re.MULTILINE)
     cpu = re.sub(r"\((R|TM)\)", "", model[1]) if model else os.uname().machine
     memory_gib = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
     file_system = read_output("df", "--output=fstype", tempfile.gettempdir()).split()[-1]
-    return (f"The servers were netcd {read_version(netcd)} and etcd {read_version(ETCD_FOR_V3)}, "
-            f"or etcd {read_version(ETCD_FOR_V2)} for v2.\n"
-            f"The machine had {os.cpu_count()} CPUs ({cpu}), {memory_gib:.0f} GiB, and {file_system}.")
+    return (f"netcd was at {commit[0] if commit else f'version {version}'}.\n"
+            f"etcd was {read_version(ETCD_FOR_V3)}, or {read_version(ETCD_FOR_V2)} for v2.\n"
+            f"The machine had {os.cpu_count()} CPUs ({cpu}) and {memory_gib:.0f} GiB.\n"
+            f"The data was on {file_system}.")
 
 
 def parse_number(text: str) -> float:
@@ -411,9 +419,11 @@ def replace_readme_rows(page: str, bench: Bench) -> str:
 
 def measure_pages(name: str, table: Table, bench: Bench, setup: str) -> dict[Path, str]:
     """Measures a table, and returns the pages with its figures."""
-    text = "\n".join(map(format_row, table.measure(bench))) + f"\n\n{describe_run(table, bench, setup)}"
+    rows = "\n".join(map(format_row, table.measure(bench)))
+    page = PAGE.read_text(encoding="utf-8")
+    text = f"{rows}\n\n{describe_run(table, bench, setup, page)}"
     print(f"{text}\n", flush=True)
-    pages = {PAGE: replace_table(PAGE.read_text(encoding="utf-8"), name, text)}
+    pages = {PAGE: replace_table(page, name, text)}
     if isinstance(table, PeakTable):
         pages[CHART] = table.draw(bench)
     return pages | {path: replace_readme_rows(path.read_text(encoding="utf-8"), bench) for path in READMES}

@@ -2,7 +2,7 @@
 """Counts the PostgreSQL primaries that Patroni demotes during a fault of its store, on netcd and on etcd at the same time.
 
 Each trial has three new members, and at each member one primary for each Patroni release. PostgreSQL itself is never disturbed.
-Needs root, Linux 5.19, and Debian's patroni and postgresql. See docs/patroni.md.
+Needs root, Linux 5.19, and Debian's patroni and postgresql. See bench/patroni.md.
 """
 import argparse
 import json

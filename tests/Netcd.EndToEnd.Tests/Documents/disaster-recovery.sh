@@ -9,14 +9,18 @@ a_data_directory_was_wiped() {
     start_in_vain 2
 }
 
-members_have_different_histories() {
+the_cluster_has_stopped() {
     echo $! >n2.pid # The page has started it.
-    stop 1 2 3
-    new_cluster
-    await_backup 'revision 2'
-    stop 1 2 3
-    cp -a bucket bucket-before-fork
-    rm -r n2.netcd n3.netcd
+    lose_two_members
+    netcdctl backup --data-dir n1.netcd --backup-dir nightly
+}
+
+start_the_recovered_members() {
+    start_all
+}
+
+members_have_different_histories() {
+    lose_two_members
     start 2
     start 3
     healthy 2 3
@@ -28,18 +32,8 @@ choose_a_side() {
     stop 2 3
 }
 
-# n1 has changed nothing since the fork, so this is the first cluster with two members lost.
-the_cluster_has_stopped() {
-    rm -r n2.netcd n3.netcd bucket
-    mv bucket-before-fork bucket
-    netcdctl backup --data-dir n1.netcd --backup-dir nightly
-}
-
-start_the_recovered_members() {
-    start_all
-}
-
 the_root_password_is_lost() {
+    new_cluster
     netcdctl user add root:forgotten
     netcdctl user grant-role root root
     curl http://127.0.0.1:12379/v2/auth/users/root -XPUT -d '{"user":"root","password":"forgotten"}'

@@ -59,3 +59,12 @@ await_backup() {
         sleep 0.2
     done
 }
+
+# Leaves a stopped cluster of which only n1 and the continuous backup have the key.
+lose_two_members() {
+    stop 1 2 3
+    new_cluster
+    await_backup 'revision 2'
+    stop 1 2 3
+    rm -r n2.netcd n3.netcd
+}

@@ -1,4 +1,5 @@
 using Netcd.Raft;
+using Netcd.SharedSource;
 
 namespace Netcd.Rejoining;
 
@@ -13,26 +14,24 @@ internal sealed record PeerView(string Reporter)
     /// <summary>An etcd member may go on counting a member that hangs as connected.</summary>
     public bool IsConnected { get; private init; }
 
-    /// <summary>The bytes that the reporter has received from the member, as text; null for none.</summary>
-    public string? ReceivedBytes { get; private init; }
+    /// <summary>The bytes that the reporter has received from the member; null for none.</summary>
+    public double? ReceivedBytes { get; private init; }
 
     /// <summary>Returns null for the metrics of etcd 2.3, which say nothing of that.</summary>
-    public static PeerView? Parse(string metrics, MemberId member)
+    public static PeerView? Parse(string text, MemberId member)
     {
-        var id = member.ToString();
-        var view = new PeerView(Reporter: "") { IsFromNetcd = metrics.Contains("\nnetcd_", StringComparison.Ordinal) };
-        foreach (var line in metrics.Split('\n'))
+        var (metrics, id) = (new PrometheusText(text), member.ToString());
+        if (metrics.Samples("etcd_server_id").FirstOrDefault(static sample => sample.Value == 1)?["server_id"] is not { Length: > 0 } self)
         {
-            view = line.Split('"') switch
-            {
-                ["etcd_server_id{server_id=", var self, "} 1"] => view with { Reporter = self },
-                ["etcd_server_is_leader 1"] => view with { IsFromLeader = true },
-                ["etcd_network_active_peers{Local=", _, ",Remote=", var peer, "} 1"] when peer == id => view with { IsConnected = true },
-                ["etcd_network_peer_received_bytes_total{From=", var peer, var sum] when peer == id => view with { ReceivedBytes = sum },
-                _ => view,
-            };
+            return null;
         }
 
-        return view.Reporter is "" ? null : view;
+        return new PeerView(self)
+        {
+            IsFromNetcd = text.Contains("\nnetcd_", StringComparison.Ordinal),
+            IsFromLeader = metrics.Value("etcd_server_is_leader") == 1,
+            IsConnected = metrics.Samples("etcd_network_active_peers").Any(sample => sample["Remote"] == id && sample.Value == 1),
+            ReceivedBytes = metrics.Samples("etcd_network_peer_received_bytes_total").FirstOrDefault(sample => sample["From"] == id)?.Value,
+        };
     }
 }

@@ -18,6 +18,14 @@ public sealed class RejoinGuardTests
     private const string Connected = "etcd_network_active_peers{Local=\"1\",Remote=\"2\"} 1\n";
     private const string Leads = "etcd_server_is_leader 1\n";
 
+    [Fact]
+    public void A_new_label_does_not_hide_that_a_member_is_connected()
+    {
+        var metrics = "etcd_server_id{zone=\"a\",server_id=\"1\"} 1\netcd_network_active_peers{Remote=\"2\",zone=\"a\",Local=\"1\"} 1\n";
+
+        Assert.True(PeerView.Parse(metrics, new MemberId(2)) is { Reporter: "1", IsConnected: true });
+    }
+
     /// <summary>The contact is the etcd member 1, the member in question is 2, and this machine cannot reach its peer URL.</summary>
     [Theory]
     [InlineData("3", Leads, false, false)]

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Netcd.Client.V3.Messages;
+using Netcd.SharedSource;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 
@@ -89,8 +90,8 @@ internal sealed record MemberHealthMetrics
     /// <summary>The gaps that it has found in the continuous backup since its start.</summary>
     public double? BackupGaps { get; private init; }
 
-    /// <summary>The samples about its comparisons with peers; netcd only.</summary>
-    public IReadOnlyList<string> HashLines { get; private init; } = [];
+    /// <summary>All that the member has sent, for a command that needs more than these values.</summary>
+    public PrometheusText All { get; private init; } = new("");
 
     /// <summary>The memory in which its files can be cached; netcd on Linux only.</summary>
     public double? PageCacheBytes { get; private init; }
@@ -167,20 +168,15 @@ internal sealed record MemberHealthMetrics
         V3Bytes = status.DbSize,
     };
 
-    /// <param name="metrics">Text in the Prometheus format; empty if the metrics are served only on another port.</param>
-    public static MemberHealthMetrics Parse(string metrics)
+    /// <param name="text">Text in the Prometheus format; empty if the metrics are served only on another port.</param>
+    public static MemberHealthMetrics Parse(string text)
     {
-        var lines = metrics.Split('\n');
-        double? Number(string name) =>
-            lines.FirstOrDefault(line => line.StartsWith($"{name} ", StringComparison.Ordinal)) is { } line
-                && double.TryParse(line[name.Length..], NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
-                ? number
-                : null;
+        var metrics = new PrometheusText(text);
+        double? Number(string name) => metrics.Value(name);
         bool? Flag(string name) => Number(name) is { } number ? number != 0 : null;
         double? Counter(string name) => Number($"etcd_mvcc_{name}") ?? Number($"etcd_debugging_mvcc_{name}");
+        IEnumerable<PrometheusText.Sample> Raised(string name) => metrics.Samples(name).Where(static sample => sample.Value == 1);
 
-        var peers = lines.Select(static line => line.Split('"'))
-            .Where(static parts => parts is ["etcd_network_active_peers{Local=", _, ",Remote=", _, _]).ToList();
         var hasDiskFailed = Flag("netcd_server_disk_failed") == true;
         var isDiskFull = hasDiskFailed ? false : Flag("netcd_server_refuses_writes");
 
@@ -191,10 +187,11 @@ internal sealed record MemberHealthMetrics
             SyncSeconds = Number(
                 "etcd_disk_wal_fsync_duration_seconds_sum") / Number("etcd_disk_wal_fsync_duration_seconds_count") is { } seconds
                 && double.IsFinite(seconds) ? seconds : null,
-            IsEmpty = metrics.Length == 0,
-            MemberId = lines.Select(static line => line.Split('"'))
-                .FirstOrDefault(static parts => parts is ["etcd_server_id{server_id=", _, "} 1"])?[1],
-            ActivePeers = peers.Count == 0 ? null : [.. peers.Where(static parts => parts[4] == "} 1").Select(static parts => parts[3])],
+            IsEmpty = text.Length == 0,
+            MemberId = Raised("etcd_server_id").FirstOrDefault()?["server_id"],
+            ActivePeers = metrics.Samples("etcd_network_active_peers").Any()
+                ? [.. Raised("etcd_network_active_peers").Select(static sample => sample["Remote"])]
+                : null,
             HasLeader = Flag("etcd_server_has_leader"),
             IsLearner = Flag("etcd_server_is_learner"),
             IsDiskFull = isDiskFull,
@@ -218,7 +215,7 @@ internal sealed record MemberHealthMetrics
             DatabaseBytes = Number("etcd_mvcc_db_total_size_in_bytes"),
             ResidentBytes = Number("process_resident_memory_bytes"),
             BackupGaps = Number("netcd_backup_gaps_total"),
-            HashLines = [.. lines.Where(static line => line.StartsWith("netcd_hash_", StringComparison.Ordinal))],
+            All = metrics,
             PageCacheBytes = Number("netcd_page_cache_limit_in_bytes"),
             V3Keys = Number("etcd_debugging_mvcc_keys_total"),
             Revision = Number("etcd_debugging_mvcc_current_revision"),
@@ -235,48 +232,26 @@ internal sealed record MemberHealthMetrics
             BackupAgeSeconds = Number("netcd_backup_last_write_age_seconds"),
             IsApartFromBackup = Flag("netcd_backup_is_apart"),
             IsBackupUnreachable = Flag("netcd_backup_is_unreachable"),
-            Certificates = [.. lines.SelectMany(ParseCertificate)],
-            PrefixQuotas = [.. ParsePrefixQuotas(lines, "bytes"), .. ParsePrefixQuotas(lines, "keys")],
-            ActiveGuards = [.. lines.Select(static line => line.Split('"'))
-                .Where(static parts => parts is ["netcd_guard_active{action=", _, ",guard=", _, "} 1"])
-                .Select(static parts => (parts[3], parts[1] == "refuse"))],
+            Certificates = [.. ReadCertificates(metrics)],
+            PrefixQuotas = [.. ReadPrefixQuotas(metrics, "bytes"), .. ReadPrefixQuotas(metrics, "keys")],
+            ActiveGuards = [.. Raised("netcd_guard_active").Select(static sample => (sample["guard"], sample["action"] == "refuse"))],
             IsBackupWriter = Flag("netcd_backup_is_writer"),
-            HistoriesLeftBehind = [.. lines.Select(static line => line.Split('"'))
-                .Where(static parts => parts is ["netcd_backup_history_left_behind{history=", _, "} 1"]).Select(static parts => parts[1])],
-            OtherHistories = [.. lines.Select(static line => line.Split('"'))
-                .Where(static parts => parts is ["netcd_network_other_history{From=", _, ",local=", _, ",remote=", _, "} 1"])
-                .Select(static parts => (parts[1], parts[3], parts[5]))],
-            DuplicatePeers = [.. lines.Select(static line => line.Split('"'))
-                .Where(static parts => parts is ["netcd_network_duplicate_peer{From=", _, "} 1"]).Select(static parts => parts[1])],
-            EqualPeers = [.. lines.Select(static line => line.Split('"'))
-                .Where(static parts => parts is ["netcd_hash_mismatch{To=", _, "} 0"]).Select(static parts => parts[1])],
-            DifferentPeers = [.. lines.Select(static line => line.Split('"'))
-                .Where(static parts => parts is ["netcd_hash_mismatch{To=", _, "} 1"]).Select(static parts => parts[1])],
+            HistoriesLeftBehind = [.. Raised("netcd_backup_history_left_behind").Select(static sample => sample["history"])],
+            OtherHistories =
+                [.. Raised("netcd_network_other_history").Select(static sample => (sample["From"], sample["local"], sample["remote"]))],
+            DuplicatePeers = [.. Raised("netcd_network_duplicate_peer").Select(static sample => sample["From"])],
+            EqualPeers = [.. from sample in metrics.Samples("netcd_hash_mismatch") where sample.Value == 0 select sample["To"]],
+            DifferentPeers = [.. Raised("netcd_hash_mismatch").Select(static sample => sample["To"])],
         };
     }
 
-    private static IEnumerable<(string, string, double, double)> ParsePrefixQuotas(string[] lines, string unit) =>
-        ParseByPrefix(lines, $"netcd_prefix_{unit}").Join(
-            ParseByPrefix(lines, $"netcd_prefix_limit_{unit}"), static used => used.Prefix, static limit => limit.Prefix,
-            (used, limit) => (used.Prefix, unit, used.Value, limit.Value));
+    private static IEnumerable<(string, string, double, double)> ReadPrefixQuotas(PrometheusText metrics, string unit) =>
+        from used in metrics.Samples($"netcd_prefix_{unit}")
+        join limit in metrics.Samples($"netcd_prefix_limit_{unit}") on used["prefix"] equals limit["prefix"]
+        select (used["prefix"], unit, used.Value, limit.Value);
 
-    private static IEnumerable<(string Prefix, double Value)> ParseByPrefix(string[] lines, string name)
-    {
-        var start = $"{name}{{prefix=\"";
-        foreach (var line in lines.Where(line => line.StartsWith(start, StringComparison.Ordinal)))
-        {
-            var end = line.LastIndexOf("\"}", StringComparison.Ordinal);
-            if (end >= start.Length && double.TryParse(line[(end + 2)..], NumberStyles.Float, CultureInfo.InvariantCulture, out var value))
-            {
-                yield return (line[start.Length..end], value);
-            }
-        }
-    }
-
-    private static IEnumerable<(string File, DateTimeOffset End)> ParseCertificate(string line) =>
-        line.Split('"') is ["netcd_certificate_expiry_timestamp_seconds{file=", var file, ['}', .. var value]]
-            && double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var seconds)
-            && seconds >= 0 && seconds <= DateTimeOffset.MaxValue.ToUnixTimeSeconds()
-            ? [(file, DateTimeOffset.FromUnixTimeSeconds((long)seconds))]
-            : [];
+    private static IEnumerable<(string File, DateTimeOffset End)> ReadCertificates(PrometheusText metrics) =>
+        from sample in metrics.Samples("netcd_certificate_expiry_timestamp_seconds")
+        where sample.Value >= 0 && sample.Value <= DateTimeOffset.MaxValue.ToUnixTimeSeconds()
+        select (sample["file"], DateTimeOffset.FromUnixTimeSeconds((long)sample.Value));
 }

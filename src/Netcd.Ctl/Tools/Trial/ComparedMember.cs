@@ -20,7 +20,7 @@ internal sealed record ComparedMember(TrialMember Member, PeerComparison Compari
     /// <summary>Reads the keys of both members, but only if their hashes differ.</summary>
     public static async Task<ComparedMember> ReadAsync(TrialCluster cluster, MemberProbeResult learner, TrialMember etcd)
     {
-        var compared = new ComparedMember(etcd, PeerComparison.Parse(learner.Metrics.HashLines, etcd.Id));
+        var compared = new ComparedMember(etcd, PeerComparison.Parse(learner.Metrics.All, etcd.Id));
         if (compared.Comparison.Last is not { Differs: true } || etcd.Probe is null)
         {
             return compared;

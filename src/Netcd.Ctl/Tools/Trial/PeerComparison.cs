@@ -1,4 +1,5 @@
 using System.Globalization;
+using Netcd.SharedSource;
 
 namespace Netcd.Ctl.Tools.Trial;
 
@@ -12,33 +13,25 @@ internal sealed record PeerComparison(PeerComparison.Result? Last, IReadOnlyList
 
     public IEnumerable<Result> Differences => Changes.Where(static change => change.Differs);
 
-    /// <param name="lines">The metrics, in the Prometheus format.</param>
+    /// <param name="metrics">The learner's metrics.</param>
     /// <param name="peer">The ID of the member.</param>
-    public static PeerComparison Parse(IReadOnlyList<string> lines, string peer)
+    public static PeerComparison Parse(PrometheusText metrics, string peer)
     {
         var last = Samples("netcd_hash_compared_timestamp_seconds") is [var time]
             && Samples("netcd_hash_compared_revision") is [var revision]
-            ? new Result(TimeOf(time.Value), revision.Value, Samples("netcd_hash_mismatch") is [{ Value: 1 }])
+            ? new Result(TimeOf(time.Value), (long)revision.Value, Samples("netcd_hash_mismatch") is [{ Value: 1 }])
             : null;
         return new(last, [.. Samples("netcd_hash_result_timestamp_seconds")
-            .Select(static sample => sample.Labels is [_, ",result=", var result, ",revision=", var revision]
-                ? new Result(TimeOf(sample.Value), NumberOf(revision), result != "same")
-                : null)
-            .OfType<Result>().OrderBy(static change => change.Time)]);
+            .Select(static sample => new Result(TimeOf(sample.Value), NumberOf(sample["revision"]), sample["result"] != "same"))
+            .OrderBy(static change => change.Time)]);
 
-        List<(string[] Labels, long Value)> Samples(string name) =>
-        [
-            .. from line in lines
-               where line.StartsWith($"{name}{{To=\"{peer}\"", StringComparison.Ordinal)
-               let parts = line.Split('"')
-               select (parts[1..^1], NumberOf(parts[^1].TrimStart('}'))),
-        ];
+        List<PrometheusText.Sample> Samples(string name) => [.. metrics.Samples(name).Where(sample => sample["To"] == peer)];
     }
 
     private static long NumberOf(string text) =>
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? (long)number : 0;
 
-    private static DateTimeOffset TimeOf(long seconds) => DateTimeOffset.FromUnixTimeSeconds(Math.Clamp(seconds, 0, uint.MaxValue));
+    private static DateTimeOffset TimeOf(double seconds) => DateTimeOffset.FromUnixTimeSeconds(Math.Clamp((long)seconds, 0, uint.MaxValue));
 
     /// <summary>One comparison of the hashes of all v3 keys up to a revision.</summary>
     public sealed record Result(DateTimeOffset Time, long Revision, bool Differs);

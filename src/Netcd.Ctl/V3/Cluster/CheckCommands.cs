@@ -1,4 +1,3 @@
-using System.Globalization;
 using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
@@ -6,6 +5,7 @@ using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.V3.Keys;
+using Netcd.SharedSource;
 
 namespace Netcd.Ctl.V3.Cluster;
 
@@ -201,9 +201,7 @@ internal static class CheckCommands
         });
         try
         {
-            var line = (await client.Statistics.GetMetricsAsync()).Split('\n')
-                .FirstOrDefault(line => line.StartsWith($"{MemoryMetric} ", StringComparison.Ordinal));
-            if (double.TryParse(line?[MemoryMetric.Length..], CultureInfo.InvariantCulture, out var bytes))
+            if (new PrometheusText(await client.Statistics.GetMetricsAsync()).Value(MemoryMetric) is { } bytes)
             {
                 return bytes;
             }

@@ -62,7 +62,11 @@ internal static class BeginCommand
         }
 
         Print($"Cluster {cluster.Id:x} is healthy: {string.Join(", ", cluster.Voters.Select(Describe))}.");
-        output.Write(learner is null ? Costs.ReplaceLineEndings("\n") : "");
+        if (learner is null)
+        {
+            output.Write(Costs.ReplaceLineEndings("\n"));
+        }
+
         if (existing is not null)
         {
             Print(existing == text ? $"{path} is up to date." : $"{path} has other settings than these flags, and is left as it is.");
@@ -79,9 +83,20 @@ internal static class BeginCommand
         }
 
         await output.FlushAsync();
-        Print(learner is not null ? $"The learner {learner.Id} at {settings.Peer.Url} is already a member."
-            : isDryRun ? $"Would add a learner at {settings.Peer.Url}. Nothing was changed."
-            : $"Added the learner {await AddAsync(call, cluster, settings.Peer.Url):x} at {settings.Peer.Url}.");
+        if (learner is not null)
+        {
+            Print($"The learner {learner.Id} at {settings.Peer.Url} is already a member.");
+        }
+        else if (isDryRun)
+        {
+            Print($"Would add a learner at {settings.Peer.Url}. Nothing was changed.");
+        }
+        else
+        {
+            var id = await AddAsync(call, cluster, settings.Peer.Url);
+            Print($"Added the learner {id:x} at {settings.Peer.Url}.");
+        }
+
         if (promoter is not null)
         {
             await output.FlushAsync();

@@ -76,7 +76,10 @@ internal static class EndCommand
                 return true;
             }
 
-            caughtUpAt ??= learner.Probe?.Metrics.Revision >= revision ? call.Clock.GetTimestamp() : null;
+            if (caughtUpAt is null && learner.Probe?.Metrics.Revision >= revision)
+            {
+                caughtUpAt = call.Clock.GetTimestamp();
+            }
         }
 
         return false;

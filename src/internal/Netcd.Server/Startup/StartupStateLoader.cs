@@ -239,9 +239,19 @@ internal sealed class StartupStateLoader(
     {
         var last = start.State.Entries is [.., var entry] ? entry.Id : start.State.Snapshot;
         var saved = directory.Markers.ReadHistory();
-        var history = last.Term > ClusterBootstrap.BootstrapTerm ? (saved.Value != 0 ? saved : default)
-            : last.Index > 0 && directory.KeepsV3Data ? new HistoryId((ulong)start.Applied.V3Store.CurrentRevision, Value: 0)
-            : default;
+        var history = default(HistoryId);
+        if (last.Term > ClusterBootstrap.BootstrapTerm)
+        {
+            if (saved.Value != 0)
+            {
+                history = saved;
+            }
+        }
+        else if (last.Index > 0 && directory.KeepsV3Data)
+        {
+            history = new HistoryId((ulong)start.Applied.V3Store.CurrentRevision, Value: 0);
+        }
+
         directory.Markers.SetHistory(history.Value != 0 || history.IsFreshRestore ? history : default);
         return history;
     }

@@ -92,6 +92,21 @@ public sealed class SwapRuleTests
         Assert.All(check.Members(), found => Assert.Equal(CheckLevel.Ok, found.Level)); // It follows no newer etcds.
     }
 
+    [Theory]
+    [InlineData("3.5 3.5", "the cluster has no quorum without n1: clients wait during the swap")]
+    [InlineData("3.5 3.5 -", "only 2 of 3 voters respond: stopping n1 loses the quorum (start the others)")]
+    public void The_report_of_a_trial_names_the_member_and_sends_no_client_to_the_learner(string servers, string text)
+    {
+        var check = new VersionCheck([.. servers.Split(' ').Select(Member)], new Version(3, 5, 0))
+        {
+            SelfName = "n1",
+            CanNetcdServeClients = false,
+        };
+
+        Assert.Equal(text, check.Members().Last().Text);
+        Assert.EndsWith("(read that range separately)", check.ListRisks(hasAuth: false, txnOpsMax: 0)[0].Text, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_removed_member_cannot_be_swapped() =>
         Assert.Contains(new VersionCheck([Member("3.5", 1)], new Version(3, 5, 0)).Members(), found => found.Level == CheckLevel.Stop);

@@ -121,15 +121,13 @@ internal static class ReportCommand
             var check = new VersionCheck([.. members.Select(member => member with { IsSelf = member == swapped })], stored: null)
             {
                 ServesV2 = cluster.ServesV2(),
+                SelfName = swapped.Name,
+                CanNetcdServeClients = false,
             };
             var risks = check.ListRisks(hasAuth: learner.Netcd is { IsV3AuthEnabled: true }, txnOpsMax: 0);
             foreach (var finding in check.Members().Where(static finding => finding.Level != CheckLevel.Ok).Concat(risks))
             {
-                var text = finding.Text
-                    .Replace("this member", swapped.Name, StringComparison.Ordinal)
-                    .Replace("this one", swapped.Name, StringComparison.Ordinal)
-                    .Replace(", or let clients use only the netcds", "", StringComparison.Ordinal);
-                yield return finding with { Text = text };
+                yield return finding;
             }
         }
 

@@ -26,6 +26,9 @@ public sealed record ProbedMember(string Id, IReadOnlyList<string> PeerUrls)
 
     public bool IsRunning => ServerVersion is not null;
 
-    public override string ToString() =>
-        $"{(IsSelf ? "this member" : IsLearner ? "learner" : "member")} {(Name.Length > 0 ? $"{Name} ({Id})" : Id)}";
+    public override string ToString() => Describe(self: "this member");
+
+    /// <param name="self">What to call the member if <see cref="IsSelf"/> is set.</param>
+    public string Describe(string self) =>
+        $"{(IsSelf ? self : IsLearner ? "learner" : "member")} {(Name.Length > 0 ? $"{Name} ({Id})" : Id)}";
 }

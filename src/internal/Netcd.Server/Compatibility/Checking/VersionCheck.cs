@@ -30,6 +30,14 @@ public sealed class VersionCheck(IReadOnlyList<ProbedMember> members, Version? s
     /// <inheritdoc cref="Options.MemberOptions.StandsFor"/>
     public ReportedVersion? StandsFor { get; init; }
 
+    /// <summary>What the findings call the member that is swapped; null for "this member", where the check runs beside it.</summary>
+    public string? SelfName { get; init; }
+
+    /// <summary>Whether the remedies for a risk include moving all clients to the netcd members. A learner cannot serve them.</summary>
+    public bool CanNetcdServeClients { get; init; } = true;
+
+    private string Self => SelfName ?? "this member";
+
     private bool IsTooNew => _cluster > Newest || stored > Newest;
 
     private bool LacksV2 => EtcdFeatures.Of(_cluster).LacksV2;
@@ -48,7 +56,8 @@ public sealed class VersionCheck(IReadOnlyList<ProbedMember> members, Version? s
                 : CheckFinding.Unknown("the directory does not list its members, and none responds (check while they run)");
         }
 
-        foreach (var finding in members.Select(Describe).Concat([CheckVersionChange(), CheckQuorum()]).OfType<CheckFinding>())
+        var described = members.Select(member => Describe(member, member.Describe(Self)));
+        foreach (var finding in described.Concat([CheckVersionChange(), CheckQuorum()]).OfType<CheckFinding>())
         {
             yield return finding;
         }
@@ -67,8 +76,9 @@ public sealed class VersionCheck(IReadOnlyList<ProbedMember> members, Version? s
         ];
         return
         [
-            .. DivergenceRisk.Of(etcds, hasAuth, txnOpsMax).Select(static risk => CheckFinding.Warning(
-                $"members can diverge if an etcd gets {risk.Request} ({risk.Remedy}, or let clients use only the netcds)")),
+            .. DivergenceRisk.Of(etcds, hasAuth, txnOpsMax).Select(risk => CheckFinding.Warning(CanNetcdServeClients
+                ? $"members can diverge if an etcd gets {risk.Request} ({risk.Remedy}, or let clients use only the netcds)"
+                : $"members can diverge if an etcd gets {risk.Request} ({risk.Remedy})")),
         ];
     }
 
@@ -131,18 +141,18 @@ public sealed class VersionCheck(IReadOnlyList<ProbedMember> members, Version? s
                 + $"(remove the flag to keep the way back to {from})");
     }
 
-    private CheckFinding Describe(ProbedMember member) => member switch
+    private CheckFinding Describe(ProbedMember member, string name) => member switch
     {
-        { IsRunning: false, IsSelf: true } => CheckFinding.Ok($"{member} does not respond, so it seems stopped ({member.Failure})"),
+        { IsRunning: false, IsSelf: true } => CheckFinding.Ok($"{name} does not respond, so it seems stopped ({member.Failure})"),
         { IsRunning: false } => CheckFinding.Unknown(
-            $"{member} does not respond, so its version is unknown ({member.Failure}). Go on only if it is stopped or runs "
+            $"{name} does not respond, so its version is unknown ({member.Failure}). Go on only if it is stopped or runs "
             + $"{Newest.ToString(2)} at most"),
-        _ when MinorOf(member) > Newest => CheckFinding.Stop($"{member} runs {member.ServerVersion}, which netcd does not support"),
+        _ when MinorOf(member) > Newest => CheckFinding.Stop($"{name} runs {member.ServerVersion}, which netcd does not support"),
 
         // No etcd runs in a cluster above its own version.
         _ when LacksV2 && DowngradeTarget is null && MinorOf(member) < _cluster => CheckFinding.Warning(
-            $"{member} reports version {member.ServerVersion}, so it is netcd 0.1.0, whose entries can stop an etcd (upgrade it first)"),
-        _ => CheckFinding.Ok($"{member} reports version {member.ServerVersion}"),
+            $"{name} reports version {member.ServerVersion}, so it is netcd 0.1.0, whose entries can stop an etcd (upgrade it first)"),
+        _ => CheckFinding.Ok($"{name} reports version {member.ServerVersion}"),
     };
 
     /// <summary>Reports a downgrade, or an upgrade that the swap would complete.</summary>
@@ -169,7 +179,8 @@ public sealed class VersionCheck(IReadOnlyList<ProbedMember> members, Version? s
         var voters = members.Where(static member => !member.IsLearner).ToArray();
         var (running, quorum) = (voters.Count(static member => member.IsRunning), Majority.Of(voters.Length));
         return running != quorum || !voters.Any(static member => member is { IsSelf: true, IsRunning: true }) ? null
-            : running == voters.Length ? CheckFinding.Warning("the cluster has no quorum without this member: clients wait during the swap")
-            : CheckFinding.Stop($"only {running} of {voters.Length} voters respond: stopping this one loses the quorum (start the others)");
+            : running == voters.Length ? CheckFinding.Warning($"the cluster has no quorum without {Self}: clients wait during the swap")
+            : CheckFinding.Stop(
+                $"only {running} of {voters.Length} voters respond: stopping {SelfName ?? "this one"} loses the quorum (start the others)");
     }
 }

@@ -9,6 +9,7 @@ using Netcd.Ctl.Tools.Migration;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.Tools.Subtrees;
 using Netcd.Ctl.Tools.Trial;
+using Netcd.Ctl.Tools.Undo;
 using Netcd.Ctl.Tools.Usage;
 using Netcd.Ctl.V2.Keys;
 using Netcd.Ctl.V2.Members;
@@ -31,7 +32,7 @@ internal static class Program
         RecoveryCommands.Backup, V2HealthCommand.Command, .. V2KeyCommands.All, .. V2WatchCommands.All,
         V2MemberCommands.Group, V2UserCommands.Group, V2RoleCommands.Group, V2AuthToggleCommands.Group,
         .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command, BenchCommand.Command,
-        DiskUsageCommand.Command, MigrateCommand.Command, ArchiveCommands.Group, ArchiveCommands.Undo, V2HealthCommand.EndpointGroup,
+        DiskUsageCommand.Command, MigrateCommand.Command, ArchiveCommands.Group, UndoCommand.Command, V2HealthCommand.EndpointGroup,
         ScrubCommand.Command, CertCommands.Group, TrialCommands.Group,
     ];
 

@@ -3,7 +3,6 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.Tools.Undo;
-using Netcd.Ctl.Tools.Undo.Sources;
 using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
 
@@ -12,14 +11,6 @@ namespace Netcd.Ctl.Tools.Archive;
 /// <summary>The commands for a continuous backup, besides <c>restore</c>.</summary>
 internal static class ArchiveCommands
 {
-    private static readonly CommandFlag Api = new(FlagKind.Text, "api", "the API of the keys: v3 or v2", "v3") { Choices = ["v2", "v3"] };
-
-    private static readonly CommandFlag Snapshot =
-        new(FlagKind.Text, "snapshot", "read this `file` from snapshot save; without it and --backup-url, the cluster's old revisions");
-
-    private static readonly CommandFlag SkipHashCheck =
-        new(FlagKind.Switch, "skip-hash-check", "do not verify the checksum of --snapshot, which a copy of member/snap/db lacks");
-
     public static Command Group { get; } = new("archive", "inspect a continuous backup, or list past changes of keys")
     {
         IsEtcdctlCommand = false,
@@ -46,9 +37,9 @@ internal static class ArchiveCommands
                 Flags =
                 [
                     .. ArchiveFlags.Source,
-                    Snapshot,
-                    SkipHashCheck,
-                    Api,
+                    UndoFlags.Snapshot,
+                    UndoFlags.SkipHashCheck,
+                    UndoFlags.Api,
                     new(FlagKind.Text, "namespace", "list the objects of this Kubernetes namespace, by kind and name"),
                     new(FlagKind.Text, "since", "the start: a time such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
                     new(FlagKind.Text, "until", "the end, in the same form"),
@@ -64,50 +55,6 @@ internal static class ArchiveCommands
             },
         ],
     };
-
-    public static Command Undo { get; } = new("undo", "put keys back from a continuous backup, a snapshot file or old revisions")
-    {
-        Arguments = "<prefix>",
-        Description = "Keys that were created later are deleted. A key that changes while the command runs is left alone. "
-            + "So is a key that is attached to another live lease, unless it had no lease then, or with --exact or --allow-conflicts. "
-            + "With --namespace, the prefix is that of the Kubernetes API server, and nothing is deleted or overwritten.",
-        IsEtcdctlCommand = false,
-        Flags =
-        [
-            .. ArchiveFlags.Source, Snapshot, SkipHashCheck, .. ArchiveFlags.PointInTime, Api,
-            new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
-            new(FlagKind.Switch, "exact", "the argument is one key, not a prefix"),
-            new(FlagKind.Text, "namespace", "put back only the missing objects of this Kubernetes namespace; needs no point in time"),
-            new(FlagKind.List, "only", "with --namespace, put back only this object, such as `deployment/web`, and what it owns"),
-            new(
-                FlagKind.Switch, "allow-conflicts",
-                "also put back a Kubernetes object that fails a check, such as a port in use, and keys that another lease holds"),
-            new(FlagKind.Switch, "yes", "do not ask before Kubernetes objects are rewound without --namespace"),
-            new(FlagKind.Switch, "other-cluster", "write into a cluster that the backup or the snapshot does not come from"),
-            new(FlagKind.Switch, "ignore-quota", "begin even if a quota may stop it halfway"),
-        ],
-        Run = UndoCommand.RunAsync,
-    };
-
-    public static bool IsV2(Invocation call) => call.Flags.Text("api").ToLowerInvariant() switch
-    {
-        "v2" or "2" => true,
-        "v3" or "3" => false,
-        var other => throw ArchiveFlags.Error($"--api is v2 or v3, not {other}"),
-    };
-
-    public static void RequireSourceOfApi(Invocation call)
-    {
-        if (!UndoSource.NamesBackup(call) && IsV2(call))
-        {
-            throw ArchiveFlags.Error("--backup-url is missing: only a continuous backup has old v2 keys");
-        }
-
-        if (call.Flags.Switch("skip-hash-check") && !call.Flags.IsGiven("snapshot"))
-        {
-            throw ArchiveFlags.Error("--skip-hash-check needs --snapshot");
-        }
-    }
 
     public static void WritePoint(Utf8JsonWriter json, ArchivePoint point)
     {

@@ -33,7 +33,7 @@ internal sealed class ChangesCommand
             return;
         }
 
-        _registry = ArchiveCommands.IsV2(call)
+        _registry = UndoFlags.IsV2(call)
             ? throw ArchiveFlags.Error("--namespace cannot be combined with --api v2")
             : RegistryKeys.Of(ArgumentBytes.Encode(call.Arguments is [var typed, ..] ? typed : "/registry/"));
         _prefix = ArgumentBytes.Encode(_registry.Prefix);
@@ -43,7 +43,7 @@ internal sealed class ChangesCommand
     public static Task<int> RunAsync(Invocation call)
     {
         var command = new ChangesCommand(call);
-        ArchiveCommands.RequireSourceOfApi(call);
+        UndoFlags.RequireSourceOfApi(call);
         return UndoSource.NamesBackup(call) ? command.ListBackupAsync() : command.ListRevisionsAsync();
     }
 
@@ -80,7 +80,7 @@ internal sealed class ChangesCommand
     {
         var since = ArchiveFlags.TimeOf(_call, "since");
         var until = new PointInTime { Time = ArchiveFlags.TimeOf(_call, "until"), MayBeEarly = true };
-        var isV2 = ArchiveCommands.IsV2(_call);
+        var isV2 = UndoFlags.IsV2(_call);
         return ArchiveSession.RunAsync(_call, session =>
         {
             ArchivePoint? previous = null;
@@ -151,7 +151,7 @@ internal sealed class ChangesCommand
     {
         var type = isDeletion ? "DELETE" : "PUT";
         var position = point.Archived is not { } archived ? $"revision {point.Revision}"
-            : $"{archived.TimeText}  {(ArchiveCommands.IsV2(_call) ? $"v2 index {archived.V2Index}" : $"revision {archived.Revision}")}";
+            : $"{archived.TimeText}  {(UndoFlags.IsV2(_call) ? $"v2 index {archived.V2Index}" : $"revision {archived.Revision}")}";
         var line = $"{position}  {ofObject?.Type ?? type} {SingleLine.Escape(ofObject?.Key.KindAndName ?? key)}"
             + (user.Length > 0 ? $"  by {SingleLine.Escape(user)}" : "");
         ResultPrinter.Print(_call, line, json =>

@@ -23,7 +23,7 @@ internal static class UndoChecks
     {
         if (!call.Flags.Switch("ignore-quota"))
         {
-            var room = new UndoSpace(ArchiveCommands.IsV2(call));
+            var room = new UndoSpace(UndoFlags.IsV2(call));
             await room.ReadQuotasAsync(cluster, prefix, report);
             await addWrites(room);
             if (room.Shortage is { } shortage)

@@ -19,12 +19,36 @@ internal static class UndoCommand
 {
     private const string Repeat = "The command can be repeated.\n";
 
-    public static async Task<int> RunAsync(Invocation call)
+    public static Command Command { get; } = new("undo", "put keys back from a continuous backup, a snapshot file or old revisions")
+    {
+        Arguments = "<prefix>",
+        Description = "Keys that were created later are deleted. A key that changes while the command runs is left alone. "
+            + "So is a key that is attached to another live lease, unless it had no lease then, or with --exact or --allow-conflicts. "
+            + "With --namespace, the prefix is that of the Kubernetes API server, and nothing is deleted or overwritten.",
+        IsEtcdctlCommand = false,
+        Flags =
+        [
+            .. ArchiveFlags.Source, UndoFlags.Snapshot, UndoFlags.SkipHashCheck, .. ArchiveFlags.PointInTime, UndoFlags.Api,
+            new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
+            new(FlagKind.Switch, "exact", "the argument is one key, not a prefix"),
+            new(FlagKind.Text, "namespace", "put back only the missing objects of this Kubernetes namespace; needs no point in time"),
+            new(FlagKind.List, "only", "with --namespace, put back only this object, such as `deployment/web`, and what it owns"),
+            new(
+                FlagKind.Switch, "allow-conflicts",
+                "also put back a Kubernetes object that fails a check, such as a port in use, and keys that another lease holds"),
+            new(FlagKind.Switch, "yes", "do not ask before Kubernetes objects are rewound without --namespace"),
+            new(FlagKind.Switch, "other-cluster", "write into a cluster that the backup or the snapshot does not come from"),
+            new(FlagKind.Switch, "ignore-quota", "begin even if a quota may stop it halfway"),
+        ],
+        Run = RunAsync,
+    };
+
+    private static async Task<int> RunAsync(Invocation call)
     {
         var prefix = call.Argument(index: 0, "a key or a prefix is required") is { Length: > 0 } text
             ? ArgumentBytes.Encode(text)
             : throw ArchiveFlags.Error("the prefix is empty. To put back all keys, use restore");
-        var (pointInTime, isV2) = (ArchiveFlags.PointInTimeOf(call), ArchiveCommands.IsV2(call));
+        var (pointInTime, isV2) = (ArchiveFlags.PointInTimeOf(call), UndoFlags.IsV2(call));
         var space = NamespaceFlags.NamespaceOf(call);
         RequireFittingFlags(call, pointInTime, isV2, hasNamespace: space is not null);
         try
@@ -61,7 +85,7 @@ internal static class UndoCommand
             throw ArchiveFlags.Error("--allow-conflicts cannot be combined with --api v2");
         }
 
-        ArchiveCommands.RequireSourceOfApi(call);
+        UndoFlags.RequireSourceOfApi(call);
         if (!hasNamespace && pointInTime == new PointInTime() && !call.Flags.IsGiven("snapshot"))
         {
             throw ArchiveFlags.Error(

@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Netcd.Ctl.Tools.Undo.Kubernetes;
 using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 
-namespace Netcd.Ctl.Tests.Kubernetes;
+namespace Netcd.Ctl.Tests.Undo.Kubernetes;
 
 public sealed class StoredObjectTests
 {

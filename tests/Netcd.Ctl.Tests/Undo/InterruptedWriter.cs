@@ -1,4 +1,4 @@
-namespace Netcd.Ctl.Tests.Archive;
+namespace Netcd.Ctl.Tests.Undo;
 
 internal sealed class InterruptedWriter(Action beforeFirstLine) : StringWriter
 {

@@ -5,7 +5,7 @@ using Netcd.TestKit.Processes;
 
 using TestMember = Netcd.Ctl.Tests.BothApisFixture.TestMember;
 
-namespace Netcd.Ctl.Tests.Kubernetes;
+namespace Netcd.Ctl.Tests.Undo.Kubernetes;
 
 public enum SourceKind
 {

@@ -1,10 +1,9 @@
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tests.Archive;
 using Netcd.Ctl.Tools.Undo.Kubernetes;
 using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 
-namespace Netcd.Ctl.Tests.Kubernetes;
+namespace Netcd.Ctl.Tests.Undo.Kubernetes;
 
 /// <summary>Tests <c>undo --namespace</c> on a real member. <c>eng/kubernetes.sh</c> runs it under real controllers.</summary>
 [Trait("Tier", "Integration")]

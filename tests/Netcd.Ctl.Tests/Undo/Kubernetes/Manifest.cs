@@ -1,7 +1,7 @@
 using System.Text;
 using Google.Protobuf;
 
-namespace Netcd.Ctl.Tests.Kubernetes;
+namespace Netcd.Ctl.Tests.Undo.Kubernetes;
 
 /// <summary>Builds an object in both encodings of the API server. A field whose name ends in <c>[]</c> is a list of one item.</summary>
 internal sealed class Manifest(params (int Number, string Name, object? Value)[] fields)

@@ -1,13 +1,13 @@
 using System.IO.Pipes;
 using System.Security.Cryptography;
 using Netcd.Client.V3.Messages;
-using Netcd.Ctl.Tests.Kubernetes;
+using Netcd.Ctl.Tests.Undo.Kubernetes;
 using Netcd.Ctl.Tools.Undo.Kubernetes;
 using Netcd.Ctl.Tools.Undo.Sources;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Fixtures;
 
-namespace Netcd.Ctl.Tests.Archive;
+namespace Netcd.Ctl.Tests.Undo;
 
 /// <summary>An undo without a continuous backup: from the cluster's old revisions, and from a snapshot file.</summary>
 [Trait("Tier", "Integration")]

@@ -3,7 +3,7 @@ using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Undo.Kubernetes;
 using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 
-namespace Netcd.Ctl.Tests.Kubernetes;
+namespace Netcd.Ctl.Tests.Undo.Kubernetes;
 
 /// <summary>An undo of Kubernetes objects holds back what would do harm, and its advice saves the data.</summary>
 [Trait("Tier", "Integration")]

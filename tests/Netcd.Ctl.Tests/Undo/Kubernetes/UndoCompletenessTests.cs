@@ -1,6 +1,6 @@
 using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 
-namespace Netcd.Ctl.Tests.Kubernetes;
+namespace Netcd.Ctl.Tests.Undo.Kubernetes;
 
 /// <summary>An undo names what is not back, and its printed steps bring that back.</summary>
 [Trait("Tier", "Integration")]

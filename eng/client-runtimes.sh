@@ -40,7 +40,8 @@ cat >"$work/app/app.csproj" <<PROJECT
     <PackageReference Include="Netcd.Client.V3" Version="$version" />
     <PackageReference Include="Netcd.Extensions.Client" Version="$version" />
     <PackageReference Include="Netcd.Extensions.Configuration" Version="$version" />
-    <PackageReference Include="Microsoft.Extensions.Hosting" Version="10.0.12" />
+    <PackageReference Include="Microsoft.Extensions.Hosting" Version="10.0.12" Condition="'\$(AppFramework)' != 'net8.0'" />
+    <PackageReference Include="Microsoft.Extensions.Hosting" Version="8.0.1" Condition="'\$(AppFramework)' == 'net8.0'" />
     <!-- Analyze all of each library, not only what the program calls. -->
     <TrimmerRootAssembly Include="Netcd.Client;Netcd.Client.V3;Netcd.Extensions.Client;Netcd.Extensions.Configuration" />
   </ItemGroup>

@@ -29,6 +29,23 @@ public sealed class PackageContentTests
         Assert.Equal(NamesIn(package, ".dll"), NamesIn(symbols, ".pdb"));
     }
 
+    [Theory]
+    [InlineData("Netcd.Client.V3")]
+    [InlineData("Netcd.Extensions.Client")]
+    [InlineData("Netcd.Extensions.Configuration")]
+    public void A_client_package_depends_on_the_Microsoft_Extensions_of_each_framework(string id)
+    {
+        using var package = BuiltPackages.Open(id, "nupkg");
+
+        var versions =
+            from framework in BuiltPackages.ManifestOf(package).Single(element => element.Name.LocalName == "dependencies").Elements()
+            from dependency in framework.Elements()
+            where dependency.Attribute("id")!.Value.StartsWith("Microsoft.Extensions.", StringComparison.Ordinal)
+            select $"{framework.Attribute("targetFramework")!.Value}: {Version.Parse(dependency.Attribute("version")!.Value).ToString(2)}";
+
+        Assert.Equal(["net10.0: 10.0", "net8.0: 8.0"], versions.Distinct().Order(StringComparer.Ordinal));
+    }
+
     private static IEnumerable<string> NamesIn(ZipArchive package, string extension) => package.Entries
         .Where(entry => entry.FullName.StartsWith("lib/", StringComparison.Ordinal)
             && entry.FullName.EndsWith(extension, StringComparison.Ordinal))

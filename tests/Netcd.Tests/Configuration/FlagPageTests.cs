@@ -1,18 +1,25 @@
+using Netcd.Agent;
 using Netcd.Configuration;
 using Netcd.Flags;
+using Netcd.Gateway;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Tests.Configuration;
 
 /// <summary>
-/// Checks <c>docs/configuration.md</c> against the flags. <c>NETCD_REWRITE=1</c> regenerates its last table: review the
-/// difference before you commit it.
+/// Checks <c>docs/configuration.md</c> against the flags. <c>NETCD_REWRITE=1</c> regenerates its tables from the flags'
+/// definitions and <see cref="FlagNotes"/>: review the difference before you commit it.
 /// </summary>
 public sealed class FlagPageTests
 {
-    private const string Heading = "| Flags | In netcd |\n| --- | --- |\n";
-
-    private static readonly string PagePath = Path.Combine(SourceTree.Root, "docs", "configuration.md");
+    /// <summary>The sections of the help that the page adds to the table of another section.</summary>
+    private static readonly Dictionary<string, string> JoinedSections = new()
+    {
+        ["Data directory"] = "Member",
+        ["Configuration file"] = "Member",
+        ["Information"] = "Member",
+        ["Telemetry"] = "Logging",
+    };
 
     /// <summary>All flags defined in the source of etcd 2.3.8.</summary>
     private static readonly string[] Etcd23Flags =
@@ -89,23 +96,31 @@ public sealed class FlagPageTests
         Assert.Empty(AllFlags.Except(EtcdFlags.All.Select(flag => flag.Name)));
 
     [Fact]
-    public void The_page_lists_the_ignored_and_refused_flags()
+    public void The_page_has_the_tables_that_the_flags_define()
     {
-        var page = File.ReadAllText(PagePath);
-        var expected = page[..page.IndexOf(Heading, StringComparison.Ordinal)] + Table();
-        if (Environment.GetEnvironmentVariable("NETCD_REWRITE") == "1")
-        {
-            File.WriteAllText(PagePath, expected);
-            return;
-        }
+        var expected = FlagTables.Generate(
+        [
+            .. from section in EtcdFlags.Sections
+               from flag in section.Flags
+               group flag by JoinedSections.GetValueOrDefault(section.Title, section.Title) into table
+               select (table.Key, MemberTable(table)),
+            ("gateway start", PlainTable(GatewayFlags.All)),
+            ("backup-agent", AgentTable()),
+            ("Unsupported", UnsupportedTable()),
+        ]);
 
-        Assert.Equal(expected, page);
+        Assert.Equal(expected, File.ReadAllText(FlagTables.PagePath));
     }
+
+    [Fact]
+    public void Each_note_belongs_to_a_flag_that_the_help_lists() => Assert.Empty(
+        FlagNotes.Links.Keys.Concat(FlagNotes.Details.Keys)
+            .Except(EtcdFlags.Sections.SelectMany(static section => section.Flags).Select(static flag => flag.Name)));
 
     [Fact]
     public void The_page_names_every_flag_of_etcd()
     {
-        var page = File.ReadAllText(PagePath);
+        var page = File.ReadAllText(FlagTables.PagePath);
 
         var aliases = EtcdFlags.All.Where(flag => flag.DeprecatedAlias?.Name == $"experimental-{flag.Name}")
             .Select(flag => $"experimental-{flag.Name}"); // The page says once that the old prefix works.
@@ -113,7 +128,25 @@ public sealed class FlagPageTests
         Assert.All(AllFlags.Except(aliases), name => Assert.Contains($"`--{name}`", page, StringComparison.Ordinal));
     }
 
-    private static string Table() => Heading + string.Concat(
+    private static string MemberTable(IEnumerable<Flag> flags) => FlagTables.Format(
+        from flag in flags
+        where !TlsFlags.Peer.All.Skip(1).Contains(flag)
+        select flag == TlsFlags.Peer.All[0]
+            ? (string.Join(", ", TlsFlags.Peer.All.Select(static peer => $"`{peer}`")), "", "The same for the peer port.")
+            : MemberRow(flag));
+
+    private static (string, string, string) MemberRow(Flag flag) => (
+        FlagNotes.Links.TryGetValue(flag.Name, out var link) ? $"[`{flag}`]({link})" : $"`{flag}`",
+        flag.DefaultText,
+        $"{FlagTables.ToMarkdown(flag.Help)} {FlagNotes.Details.GetValueOrDefault(flag.Name)}".TrimEnd());
+
+    private static string PlainTable(IEnumerable<Flag> flags) =>
+        FlagTables.Format(flags.Select(static flag => ($"`{flag}`", flag.DefaultText, FlagTables.ToMarkdown(flag.Help))));
+
+    private static string AgentTable() => PlainTable([.. AgentFlags.Own, .. AgentFlags.OfEtcdctl])
+        + $"| {string.Join(", ", AgentFlags.OfMember.Select(static flag => $"`{flag}`"))} | | The same as for a member. |\n";
+
+    private static string UnsupportedTable() => "| Flags | In netcd |\n| --- | --- |\n" + string.Concat(
         from name in AllFlags.Order(StringComparer.Ordinal)
         group $"`--{name}`" by DescribeSupport(EtcdFlags.All.Single(flag => flag.Name == name)) into flags
         where flags.Key != "served"

@@ -105,7 +105,7 @@ check_tests() {
 # The package that dotnet tool install gets, and where from.
 check_tool() {
     grep -qF "<PackageId>$1</PackageId>" src/*/*.csproj || fail "no project makes the package $1"
-    [ "$2" = --add-source ] && grep -qF "$3" eng/package.sh || fail "eng/package.sh does not write to $3"
+    [ "$2" = --source ] && grep -qF "$3" eng/package.sh || fail "eng/package.sh does not write to $3"
 }
 
 # A program in one file, and the projects that it uses.

@@ -3,7 +3,7 @@
 #:package Netcd.Extensions.Configuration@*
 
 // Instances of a web service register under leases, and an HttpClient finds them by the service's name.
-// Here one program plays all parts. docs/dotnet-service-discovery.md explains them.
+// Here one program plays all parts. README.md explains them.
 
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;

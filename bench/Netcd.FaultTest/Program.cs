@@ -1,4 +1,4 @@
-// Measures how soon clients work again while one member of three fails. docs/client-faults.md explains the table.
+// Measures how soon clients work again while one member of three fails. README.md explains the table.
 using Netcd.FaultTest;
 using Netcd.FaultTest.Clients;
 

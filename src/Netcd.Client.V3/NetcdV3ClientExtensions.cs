@@ -86,7 +86,10 @@ public static class NetcdV3ClientExtensions
     /// <param name="update">Computes the steps from the entries; a missing key is null. It runs again after each conflict.</param>
     /// <param name="cancellationToken">Stops the attempts.</param>
     /// <returns>The result of the transaction that succeeded.</returns>
-    /// <exception cref="NetcdV3Exception">A request failed. An update that may have been applied is not repeated.</exception>
+    /// <exception cref="NetcdV3Exception">
+    /// A request failed. An update that may have been applied is not repeated. If the caller repeats it, it may be applied twice, unless
+    /// it also writes a request ID and checks for that ID.
+    /// </exception>
     public static async Task<V3TransactionResult> UpdateManyAsync(
         this INetcdV3Client client,
         IReadOnlyList<V3Bytes> keys,

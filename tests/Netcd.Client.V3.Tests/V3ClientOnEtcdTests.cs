@@ -36,5 +36,8 @@ public static class V3ClientOnEtcdTests
     public sealed class Ttls(Shared server) : V3TtlContract(server);
 
     [Collection(Name)]
+    public sealed class CountOnce(Shared server) : V3CountOnceContract(server);
+
+    [Collection(Name)]
     public sealed class Cluster() : V3ClusterContract(Program);
 }

@@ -18,7 +18,8 @@ internal sealed partial class DocPage(string name)
     public static IEnumerable<string> Names =>
         Directory.EnumerateFiles(Path.Combine(Repository, "docs"), "*.md", SearchOption.AllDirectories)
             .Concat(
-                from folder in Directory.EnumerateDirectories(Path.Combine(Repository, "tests")).Concat(["", "bench", "tests"])
+                from folder in Directory.EnumerateDirectories(Path.Combine(Repository, "tests"))
+                    .Concat(["", "bench", "bench/Netcd.FaultTest", "tests"])
                 select Path.Combine(Repository, folder, "README.md"))
             .Where(File.Exists)
             .Select(file => Path.GetRelativePath(Repository, file))

@@ -24,7 +24,7 @@ public sealed class PackageSampleTests
     [Fact]
     public Task The_HTTP_service_discovery_sample_prints_what_its_page_shows()
     {
-        var page = File.ReadAllText(Path.Combine(BuiltPackages.Repository, "docs", "dotnet-service-discovery.md"));
+        var page = File.ReadAllText(Path.Combine(BuiltPackages.Repository, "samples", "README.md"));
         return RunInClusterAsync("http-service-discovery.cs", expected: page.Split("```text\n")[1].Split("```")[0]);
     }
 
@@ -54,6 +54,15 @@ public sealed class PackageSampleTests
         Assert.Equal(
             ["Netcd.Client", "Netcd.Client.V3", "Netcd.Extensions.Client"],
             Directory.GetFiles(program.Child("out"), "Netcd.*.dll").Select(Path.GetFileNameWithoutExtension).Order());
+    }
+
+    [Fact]
+    public async Task The_sample_with_a_request_ID_counts_once()
+    {
+        await using var cluster = await NetcdTestCluster.StartAsync();
+        using var project = new StandaloneSample("count-once");
+
+        Assert.Contains("The count is 1.", await project.DotnetAsync("run", "--", cluster.ConnectionString), StringComparison.Ordinal);
     }
 
     [Fact]

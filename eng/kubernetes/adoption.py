@@ -94,7 +94,7 @@ def copy_volumes(original: Namespace, store: Store, copy: Namespace) -> None:
     copy.shell(f"helm install store packaging/chart --set image.repository=registry.example.com/netcd {SLOW_ELECTIONS}")
     for name in before:
         copy.wait_for_log(name, "its volume belongs to the member at")
-    copy.follow("Go on from a survivor")
+    copy.follow("Continue from a survivor")
     client = Store(copy.pods, tls=None, password="")
     copy.wait_for_pods("ready copies", 3, lambda pod: pod.is_ready)
     pod = copy.pods()["store-netcd-0"]

@@ -115,7 +115,7 @@ def lose_quorum_and_survive(space: Namespace, store: Store) -> None:
     lost_at = space.lose_volumes("store-netcd-0", "store-netcd-2")
     space.wait_for_log("store-netcd-2", "the quorum is gone")
     written = store.acknowledged.copy()
-    space.follow("Go on from a survivor", "--force-conflicts --set replicas=3")  # Helm does not know that kubectl has scaled it.
+    space.follow("Continue from a survivor", "--force-conflicts --set replicas=3")  # Helm does not know that kubectl has scaled it.
     excuse_last_writes(space, store, written, lost_at, seconds=1)
     settle(store, 3, "went on from pod 1")
 

@@ -8,7 +8,13 @@ folder=$(realpath "$1")
 cd "$(dirname "$0")/.."
 
 cp -r docs packaging/monitoring CHANGELOG.md LICENSE SECURITY.md "$folder"
-{ cat packaging/README.head; sed -n '/^## Manual/,$p' README.md; } >"$folder/README.md"
+{
+    cat packaging/README.head
+    # The groups of the front page, whose links are relative to docs/.
+    sed -n '/^## /,$p' docs/README.md | sed -E 's|\]\(|](docs/|g; s|\(docs/\.\./|(|g'
+    echo
+    tail -n 1 README.md # The licence.
+} >"$folder/README.md"
 
 cd "$folder"
 grep --recursive --include '*.md' --only-matching --perl-regexp '\]\(\K(?![a-z]+:|#)[^)\s]+' . | sort -u |

@@ -1,4 +1,4 @@
-# Three members with the console, Prometheus and Grafana, to try netcd on one machine. Build the image first: see the README.
+# Three members with the console, Prometheus and Grafana, to try netcd on one machine. Build the image first: see docs/install.md.
 # Nothing asks for a password, so all ports are published on the loopback address only.
 name: netcd
 

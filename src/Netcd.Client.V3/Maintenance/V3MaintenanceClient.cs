@@ -48,8 +48,13 @@ public sealed class V3MaintenanceClient : IV3MaintenanceClient
         (await SnapshotWithVersionAsync(destination, cancellationToken).ConfigureAwait(false)).Bytes;
 
     /// <inheritdoc/>
-    public async Task<(long Bytes, string StorageVersion)> SnapshotWithVersionAsync(
-        Stream destination, CancellationToken cancellationToken = default)
+    public Task<(long Bytes, string StorageVersion)> SnapshotWithVersionAsync(
+        Stream destination, CancellationToken cancellationToken = default) =>
+        SnapshotWithProgressAsync(destination, static (_, _) => { }, cancellationToken);
+
+    /// <summary>Saves a snapshot. After each message, reports the bytes that are written, and the total that the server expects.</summary>
+    internal async Task<(long Bytes, string StorageVersion)> SnapshotWithProgressAsync(
+        Stream destination, Action<long, long> onProgress, CancellationToken cancellationToken)
     {
         using var stream = await _invoker.InvokeAsync(
             "Snapshot",
@@ -64,6 +69,7 @@ public sealed class V3MaintenanceClient : IV3MaintenanceClient
             {
                 await destination.WriteAsync(stream.Current.Blob.Memory, cancellationToken).ConfigureAwait(false);
                 written += stream.Current.Blob.Length;
+                onProgress(written, written + (long)stream.Current.RemainingBytes);
             }
             while (await stream.MoveNextAsync(cancellationToken).ConfigureAwait(false));
             return (written, version);

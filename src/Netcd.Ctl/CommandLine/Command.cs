@@ -26,6 +26,9 @@ internal sealed record Command(string Name, string Usage)
     /// <summary>Runs the command and returns the exit code.</summary>
     public Func<Invocation, Task<int>> Run { get; init; } = _ => Task.FromResult(ExitCode.Success);
 
+    /// <summary>What the progress line calls a command that may work for minutes, such as "restoring". Null for the others.</summary>
+    public string? Activity { get; init; }
+
     /// <summary>Whether etcdctl has this command too. Other commands are not listed when netcdctl is invoked as etcdctl.</summary>
     public bool IsEtcdctlCommand { get; init; } = true;
 
@@ -34,6 +37,13 @@ internal sealed record Command(string Name, string Usage)
 
     /// <inheritdoc cref="CommandFlag.IsOfEtcd36"/>
     public bool IsOfEtcd36 { get; init; }
+
+    /// <summary>Calls <see cref="Run"/>, as a step of the progress line if it has an <see cref="Activity"/>.</summary>
+    public async Task<int> RunWithProgressAsync(Invocation call)
+    {
+        using var step = Activity is null ? null : call.Console.Progress.Begin(Activity);
+        return await Run(call);
+    }
 
     /// <summary>Returns whether a word on the command line names this command.</summary>
     public bool Matches(string word) => word == Name || (Name == "help" && word == "h");

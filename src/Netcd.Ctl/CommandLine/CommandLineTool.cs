@@ -150,7 +150,7 @@ internal sealed class CommandLineTool(
 
         try
         {
-            return await command.Run(call with { Flags = values, IsEtcdctlCommand = command.IsEtcdctlCommand });
+            return await command.RunWithProgressAsync(call with { Flags = values, IsEtcdctlCommand = command.IsEtcdctlCommand });
         }
         catch (CommandException failure)
         {

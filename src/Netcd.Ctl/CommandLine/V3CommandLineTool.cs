@@ -54,7 +54,7 @@ internal sealed class V3CommandLineTool(Command root)
         var call = new Invocation(values, global, console, variables) { IsEtcdctl = root.Name != "netcdctl", IsV3Guessed = IsGuessed };
         try
         {
-            return await path.Command.Run(call);
+            return await path.Command.RunWithProgressAsync(call);
         }
         catch (NetcdV3Exception failure)
         {

@@ -21,6 +21,12 @@ public abstract class SystemConsole
     /// <summary>Enables escape sequences for colors and the cursor. Returns false if the stream is no terminal that has them.</summary>
     public abstract bool TryEnableEscapes(StandardOutputKind kind);
 
+    /// <summary>Returns the width of the terminal of standard error, or null if it is unknown.</summary>
+    public virtual int? MeasureErrorColumns() => null;
+
+    /// <summary>Whether standard output is known to be a file, whose content no other program shows meanwhile.</summary>
+    public virtual bool IsOutputFile() => false;
+
     /// <summary>Turns off the echo of standard input, which must be a terminal.</summary>
     public abstract NoEchoInput OpenInputWithoutEcho();
 

@@ -65,7 +65,7 @@ public sealed class EtcdSnapshotTests : IDisposable
 
         Assert.Equal(
             await EtcdutlStatusAsync(file) with { Version = version == "3.6.4" ? "3.6.0" : null },
-            SnapshotStatus.Read(file, countsKeys: false));
+            SnapshotStatus.Read(file, SourceDirectory.Files, countsKeys: false));
     }
 
     [Fact]
@@ -199,7 +199,7 @@ public sealed class EtcdSnapshotTests : IDisposable
         }
 
         await defrag;
-        Assert.Equal(SnapshotStatus.Read(db, countsKeys: false), await EtcdutlStatusAsync(db));
+        Assert.Equal(SnapshotStatus.Read(db, SourceDirectory.Files, countsKeys: false), await EtcdutlStatusAsync(db));
         Assert.True(new FileInfo(db).Length < 100_000);
         Assert.Equal(
             $"Saved to {backup.BackupDir}: 0 v2 keys; 1 v3 key at revision 2, 0 leases, 0 users and 0 roles, with the alarm NOSPACE.",

@@ -1,6 +1,6 @@
 using System.Runtime.Versioning;
-using Netcd.Ctl.Output;
 using Netcd.Ctl.Tests.Differential;
+using Netcd.Ctl.Tests.Terminals;
 using Netcd.TestKit.Fixtures;
 
 namespace Netcd.Ctl.Tests.Recovery;
@@ -150,31 +150,18 @@ public sealed class RecoveryTests : IDisposable
     }
 
     [Theory]
-    [InlineData("verify", true, true, true)]
-    [InlineData("verify", false, false, false)]
-    [Trait("Tier", "Integration")]
-    public async Task Progress_for_a_large_file_is_shown_on_a_terminal(
-        string command, bool stderrIsTerminal, bool stdoutIsTerminal, bool isShown)
+    [InlineData("verify")]
+    [InlineData("dump")]
+    public async Task A_short_command_prints_the_same_on_a_terminal(string command)
     {
-        using var fixture = EtcdFixture.Unpack("etcd-2.3.8-single");
-        using var errors = new StringWriter();
-        using var console =
-            new Terminal(Stream.Null, TextWriter.Null, errors) { IsErrorTerminal = stderrIsTerminal, IsOutputTerminal = stdoutIsTerminal };
+        using var screen = new ProgressScreen(isTerminal: true);
+        string[] arguments = [command, "--data-dir", DataDirectory];
 
-        var exitCode = await Program.RunAsync(
-            "netcdctl", [command, "--data-dir", fixture.DataDirectories[0]], console, new Dictionary<string, string>());
+        var exitCode = await Program.RunAsync("netcdctl", arguments, screen.Console, new Dictionary<string, string>());
 
-        Assert.Equal(0, exitCode);
-        Assert.Equal(isShown, errors.ToString().Contains("\r0000000000000002-0000000000000155.wal: ", StringComparison.Ordinal));
-        Assert.Equal(isShown, errors.ToString().EndsWith(" %\r\u001b[K", StringComparison.Ordinal));
+        var piped = await Netcdctl.RunAsync("netcdctl", arguments, input: "");
+        Assert.Equal((piped.ExitCode, piped.Output + piped.Errors), (exitCode, screen.Take()));
     }
-
-    [Theory]
-    [InlineData("dump", true, false, true)]
-    [InlineData("dump", true, true, false)]
-    [Trait("Tier", "Release")]
-    public Task A_dump_shows_progress_unless_its_output_does(string command, bool stderrIsTerminal, bool stdoutIsTerminal, bool isShown) =>
-        Progress_for_a_large_file_is_shown_on_a_terminal(command, stderrIsTerminal, stdoutIsTerminal, isShown);
 
     [Theory]
     [InlineData("verify")]

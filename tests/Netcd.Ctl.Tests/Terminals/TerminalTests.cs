@@ -122,15 +122,17 @@ public sealed class TerminalTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Progress_is_shown_only_on_a_terminal()
+    public async Task Progress_fits_a_narrow_terminal_and_Ctrl_C_erases_it()
     {
-        var file = _directory.Child("many.json");
-        await File.WriteAllTextAsync(file, $"{{{string.Join(',', Enumerable.Range(0, 200).Select(number => $"\"k{number}\":\"v\""))}}}");
+        // It waits for as long as the member holds the directory.
+        using var terminal = new PseudoTerminal(
+            $"stty cols 20; exec netcdctl defrag --data-dir {_directory.Child("data")}", ("ETCDCTL_API", "3"));
+        await terminal.WaitForTextAsync("s elapsed");
 
-        var (_, screen) = await PseudoTerminal.RunAsync($"{Ctl} import {file} /many");
-        var piped = await Netcdctl.RunAtAsync(Url, "import", "--delete", file, "/again");
+        await terminal.TypeAsync("\u0003");
 
-        Assert.Contains("\r100 of 200", screen, StringComparison.Ordinal);
-        Assert.Equal("200 changes were made to /again; 200 keys are as in the file.\n", piped.Errors);
+        Assert.Equal(130, await terminal.WaitForExitAsync());
+        Assert.DoesNotContain("defragmenting: ", terminal.Screen, StringComparison.Ordinal);
+        Assert.EndsWith($"\r{Escape}K", terminal.Screen.Replace("^C", "", StringComparison.Ordinal), StringComparison.Ordinal);
     }
 }

@@ -21,6 +21,7 @@ internal static class ArchiveCommands
                 Arguments = " ",
                 IsEtcdctlCommand = false,
                 Flags = ArchiveFlags.Source,
+                Activity = "listing the backup",
                 Run = static call => ArchiveSession.RunAsync(call, session => ForEachHistory(call, session, List)),
             },
             new("verify", "restore everything to a temporary file, and compare it with the cluster's hashes")
@@ -28,6 +29,7 @@ internal static class ArchiveCommands
                 Arguments = " ",
                 IsEtcdctlCommand = false,
                 Flags = ArchiveFlags.Source,
+                Activity = "verifying",
                 Run = static call => ArchiveSession.RunAsync(call, session => ForEachHistory(call, session, Verify)),
             },
             new("changes", "list the changes of the keys with a prefix; a continuous backup adds their times and users")
@@ -44,6 +46,7 @@ internal static class ArchiveCommands
                     new(FlagKind.Text, "since", "the start: a time such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
                     new(FlagKind.Text, "until", "the end, in the same form"),
                 ],
+                Activity = "searching for changes",
                 Run = ChangesCommand.RunAsync,
             },
             new("dismiss", "stop warning that the cluster lacks the writes of the timeline --history; deletes nothing")
@@ -92,7 +95,6 @@ internal static class ArchiveCommands
 
         void Report(string timeline, string fault)
         {
-            session.EndProgress();
             call.Console.Errors.WriteLine($"Error:  history {timeline}: {fault}");
             exitCode = ExitCode.ClusterNotHealthy;
         }
@@ -121,8 +123,7 @@ internal static class ArchiveCommands
     {
         foreach (var span in timeline)
         {
-            var writes = ArchiveReplay.Verify(session.Store, span, ArchiveSession.ScratchFolder, session.ShowProgress);
-            session.EndProgress();
+            var writes = session.Verify(span);
             Print(
                 call, timeline, span,
                 $"{Pluralizer.Of(span.Bases.Count, "base", "bases")} and {Pluralizer.Of(writes, "write", "writes")} restore as recorded");

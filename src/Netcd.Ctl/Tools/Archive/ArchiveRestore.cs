@@ -53,7 +53,7 @@ internal static class ArchiveRestore
 
         await RunAsync(call, path, (replay, bump, _) =>
         {
-            var v3 = replay.FreezeV3().Bump(bump, path, out var scratch);
+            var v3 = ReplayedKeyPasses.Count(replay.FreezeV3(), call.Console).Bump(bump, path, out var scratch);
             using (scratch)
             {
                 new DataCopy(

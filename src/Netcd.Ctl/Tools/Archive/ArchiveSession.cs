@@ -15,13 +15,11 @@ internal sealed class ArchiveSession : IDisposable
     private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(10);
 
     private readonly Invocation _call;
-    private readonly ArchiveProgress _progress;
 
-    private ArchiveSession(Invocation call, ArchiveStore store, ArchiveProgress progress)
+    private ArchiveSession(Invocation call, ArchiveStore store)
     {
         _call = call;
         Store = store;
-        _progress = progress;
     }
 
     public ArchiveStore Store { get; }
@@ -58,8 +56,8 @@ internal sealed class ArchiveSession : IDisposable
         try
         {
             var options = IncludesDeleted(call) ? OptionsOf(call).WithDeleted() : OptionsOf(call);
-            var progress = new ArchiveProgress(call.Console, call.Clock);
-            using var session = new ArchiveSession(call, ArchiveStore.Open(options.ForReading(RetryTimeout, progress.Pause)), progress);
+            var waiter = new ArchiveWaiter(call.Console, call.Clock);
+            using var session = new ArchiveSession(call, ArchiveStore.Open(options.ForReading(RetryTimeout, waiter.Pause)));
             return await run(session);
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
@@ -81,23 +79,13 @@ internal sealed class ArchiveSession : IDisposable
 
     public string DescribeAbsence() => $"there is no backup at {_call.Flags.Text("backup-url")}{DescribeDeleted()}";
 
-    public ArchiveReplay Replay(ArchiveSpan span, PointInTime pointInTime, string near)
-    {
-        var replay = ArchiveReplay.Open(Store, span, pointInTime, near, ShowProgress);
-        EndProgress();
-        return replay;
-    }
+    public ArchiveReplay Replay(ArchiveSpan span, PointInTime pointInTime, string near) =>
+        ArchiveReplay.Open(Store, span, pointInTime, near, CountReads());
 
-    public void ShowProgress(long bytes) => _progress.Add(bytes);
+    /// <summary>Restores each base of a span and every write after it, and returns the number of writes.</summary>
+    public long Verify(ArchiveSpan span) => ArchiveReplay.Verify(Store, span, ScratchFolder, CountReads());
 
-    /// <summary>Erases the progress line.</summary>
-    public void EndProgress() => _progress.End();
-
-    public void Dispose()
-    {
-        EndProgress();
-        Store.Dispose();
-    }
+    public void Dispose() => Store.Dispose();
 
     private static bool IncludesDeleted(Invocation call) => call.Flags.Switch("include-deleted");
 
@@ -106,6 +94,13 @@ internal sealed class ArchiveSession : IDisposable
         KeyFile = call.Flags.Text("backup-key-file"),
         OpenBucket = bucket => bucket.IsAzure ? new AzureObjectStore(bucket, call.Variable) : new S3ObjectStore(bucket, call.Variable),
     };
+
+    /// <summary>A replay goes on reading after it is opened, and does not say how much it will need.</summary>
+    private Action<long> CountReads()
+    {
+        var meter = _call.Console.Progress.Current?.BeginPart("reading the backup", bytes: null);
+        return bytes => meter?.Add(bytes);
+    }
 
     private string DescribeDeleted() => IncludesDeleted(_call) ? "" : OptionsOf(_call).KeepsDeletedBases() switch
     {

@@ -5,6 +5,7 @@ using Netcd.Client.Statistics;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.Tools.Recovery;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
@@ -19,6 +20,7 @@ internal static class ScrubCommand
         Arguments = " ",
         IsEtcdctlCommand = false,
         Flags = [new(FlagKind.Switch, "now", "start a pass on every member, and wait for the results")],
+        Activity = "waiting for the members",
         Run = RunAsync,
     };
 
@@ -26,7 +28,8 @@ internal static class ScrubCommand
     {
         using var cluster = await V2Session.OpenAsync(call);
         var members = await ListAsync(call, cluster);
-        var results = await Task.WhenAll(members.Select(member => AskAsync(cluster.Options, member, call.Flags.Switch("now"))));
+        var meter = call.Console.Progress.Current?.BeginPart("their reads", bytes: null);
+        var results = await Task.WhenAll(members.Select(member => AskAsync(cluster.Options, member, call.Flags.Switch("now"), meter)));
         foreach (var (member, (report, problem)) in members.Zip(results))
         {
             Print(call, member, report, problem ?? report?.Failure);
@@ -48,7 +51,8 @@ internal static class ScrubCommand
         }
     }
 
-    private static async Task<(ScrubReport? Report, string? Problem)> AskAsync(NetcdClientOptions options, ClusterMember member, bool isNow)
+    private static async Task<(ScrubReport? Report, string? Problem)> AskAsync(
+        NetcdClientOptions options, ClusterMember member, bool isNow, ProgressMeter? meter)
     {
         if (member.Endpoints.Count == 0)
         {
@@ -59,7 +63,7 @@ internal static class ScrubCommand
         {
             try
             {
-                return (await AskAsync(options with { Endpoints = [.. member.Endpoints] }, isNow), null);
+                return (await AskAsync(options with { Endpoints = [.. member.Endpoints] }, isNow, meter), null);
             }
             catch (NetcdException problem) when (GrpcPort.IsHttpMissing(problem))
             {
@@ -68,7 +72,7 @@ internal static class ScrubCommand
                     throw;
                 }
 
-                return (await AskAsync(options with { Endpoints = [http] }, isNow), null);
+                return (await AskAsync(options with { Endpoints = [http] }, isNow, meter), null);
             }
         }
         catch (NetcdException problem)
@@ -77,14 +81,16 @@ internal static class ScrubCommand
         }
     }
 
-    private static async Task<ScrubReport> AskAsync(NetcdClientOptions options, bool isNow)
+    private static async Task<ScrubReport> AskAsync(NetcdClientOptions options, bool isNow, ProgressMeter? meter)
     {
         using var client = new NetcdClient(options);
         var report = await (isNow ? client.Statistics.StartScrubAsync() : client.Statistics.GetScrubAsync());
         while (isNow && report.IsRunning)
         {
             await Task.Delay(PollInterval);
+            var readBytes = report.ReadBytes;
             report = await client.Statistics.GetScrubAsync();
+            meter?.Add(Math.Max(0, report.ReadBytes - readBytes));
         }
 
         return report;

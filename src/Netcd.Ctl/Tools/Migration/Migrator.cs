@@ -5,6 +5,7 @@ using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Client.Watching;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Output.Progress;
 
 namespace Netcd.Ctl.Tools.Migration;
 
@@ -37,6 +38,7 @@ internal sealed class Migrator
 
     public async Task LoadAsync(CancellationToken cancellationToken)
     {
+        using var step = _console.Progress.Begin("reading the keys of both APIs");
         await Target.LoadAsync(cancellationToken);
         await Source.ReadAsync(cancellationToken);
     }
@@ -53,11 +55,11 @@ internal sealed class Migrator
     /// <returns>The number of changes.</returns>
     public async Task<int> CopyAsync(CancellationToken cancellationToken)
     {
-        var (changes, done) = (Diff(), 0);
-        using var progress = new ProgressLine(_console, changes.Length);
+        var changes = Diff();
+        using var progress = _console.Progress.Begin("writing", ProgressUnit.Keys, changes.Length);
         await Target.WriteAsync(changes, count =>
         {
-            progress.Show(done += count);
+            progress.Add(count);
             cancellationToken.ThrowIfCancellationRequested();
         });
         return changes.Length;

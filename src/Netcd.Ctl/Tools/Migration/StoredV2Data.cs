@@ -19,6 +19,7 @@ internal sealed class StoredV2Data(V2Store store)
         var directory = SourceDirectory.Of(call);
         try
         {
+            using var step = call.Console.Progress.Begin("reading the v2 keys");
             var content = SourceDirectory.ReaderOf(call.Console, directory).Read().Content;
             return members.Contains($"{content.Metadata.Member}")
                 ? new StoredV2Data(LogReplay.RunV2(content, nowNs: 0))

@@ -75,7 +75,7 @@ internal static class BackupCommand
         using var stopped = options.WithV3 && source.Read().IsFromEtcd
             ? await LockBackendAsync(options, console, source.Backend)
             : null;
-        var saved = await WriteAsync(source, to, options.WithoutV3, console);
+        var saved = await DirectoryBackup.CreateAsync(source, to, options.WithoutV3, onProgress: static (_, _) => { });
         if (saved.DropsV3)
         {
             console.Errors.WriteLine(LogLine($"ignoring v3 keys in {DisplayPath(source.Backend)}"));
@@ -88,21 +88,7 @@ internal static class BackupCommand
         }
 
         var omitsV3 = options.WithoutV3 || saved.DropsV3;
-        return new BackupSummary(to.Path, saved.V2Keys, ReadV3Contents(target.Backend), saved.V3Requests, omitsV3);
-    }
-
-    private static async Task<DirectoryBackup> WriteAsync(DirectoryReader source, DataDirectoryOptions to, bool withoutV3, Terminal console)
-    {
-        ProgressLine? progress = null;
-        try
-        {
-            return await DirectoryBackup.CreateAsync(
-                source, to, withoutV3, (written, total) => (progress ??= new ProgressLine(console, total)).Show(written));
-        }
-        finally
-        {
-            progress?.Dispose();
-        }
+        return new BackupSummary(to.Path, saved.V2Keys, ReadV3Contents(target.Backend, console), saved.V3Requests, omitsV3);
     }
 
     /// <summary>etcdctl's line for an entry whose effect is not in the backup; null for all others.</summary>
@@ -149,14 +135,15 @@ internal static class BackupCommand
         });
 
     /// <summary>Counts the v3 data in a <c>db</c>. Returns null if there is no such file, or it has none.</summary>
-    private static V3Contents? ReadV3Contents(string path)
+    private static V3Contents? ReadV3Contents(string path, Terminal console)
     {
         if (!File.Exists(path))
         {
             return null;
         }
 
-        using var file = SourceDirectory.Files.Open(path, FileOpenMode.Observe);
+        using var step = console.Progress.Begin("checking the copy");
+        using var file = SourceDirectory.FilesFor(console).Open(path, FileOpenMode.Observe);
         var contents = V3Contents.Read(new BoltFile(file).Buckets);
         return contents is { Revision: <= 1, Leases: 0, Alarms: [], Auth.IsUsed: false } ? null : contents;
     }

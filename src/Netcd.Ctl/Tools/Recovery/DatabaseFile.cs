@@ -10,7 +10,7 @@ namespace Netcd.Ctl.Tools.Recovery;
 internal static class DatabaseFile
 {
     /// <exception cref="CommandException">The file is missing or corrupt.</exception>
-    public static T Read<T>(string path, Func<BoltFile, T> read)
+    public static T Read<T>(string path, IFileSystem files, Func<BoltFile, T> read)
     {
         if (!Path.Exists(path))
         {
@@ -19,8 +19,8 @@ internal static class DatabaseFile
 
         try
         {
-            DirectoryReader.RequireNoRepairOf(SourceDirectory.Files, path);
-            using var file = SourceDirectory.Files.Open(path, FileOpenMode.Observe);
+            DirectoryReader.RequireNoRepairOf(files, path);
+            using var file = files.Open(path, FileOpenMode.Observe);
             return CompressedFileException.FindFormat(file) is { } format
                 ? throw V3Exit.Fail(new CompressedFileException(path, format).Message)
                 : read(new BoltFile(file));

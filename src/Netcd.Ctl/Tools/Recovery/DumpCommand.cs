@@ -19,10 +19,7 @@ internal static class DumpCommand
     public static Task<int> RunAsync(Invocation call)
     {
         var source = SourceDirectory.Of(call);
-        // On a terminal, the output itself shows the progress.
-        var reader = call.Console.IsOutputTerminal
-            ? new DirectoryReader(SourceDirectory.Files, source)
-            : SourceDirectory.ReaderOf(call.Console, source);
+        var reader = SourceDirectory.ReaderOf(call.Console, source);
         try
         {
             reader.RequireNoRepair();

@@ -14,7 +14,7 @@ internal static class OfflineDefrag
     /// <exception cref="CommandException">The file is missing, corrupt or cannot be written.</exception>
     public static async Task RunAsync(string dataDir, Terminal console, TimeSpan lockTimeout = default)
     {
-        var files = SourceDirectory.Files;
+        var files = SourceDirectory.FilesFor(console);
         var reader = new DirectoryReader(files, new DataDirectoryOptions { Path = dataDir });
         var path = reader.Backend;
         var waiting = $"waiting for etcd to close and release its lock on \"{path}\". To defrag a running etcd instance, omit --data-dir.";

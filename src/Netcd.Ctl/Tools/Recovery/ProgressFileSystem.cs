@@ -1,12 +1,16 @@
-using Netcd.Ctl.Output;
+using Netcd.Ctl.Output.Progress;
 using Netcd.Disk.Files;
 
 namespace Netcd.Ctl.Tools.Recovery;
 
-/// <summary>A file system decorator that shows read progress on the terminal, because some files take minutes to read.</summary>
-internal sealed class ProgressFileSystem(IFileSystem files, Terminal console) : IFileSystem
+/// <summary>A file system decorator that shows the reading of a large file as a part of the current step.</summary>
+/// <remarks>It also forwards the methods that have a default, or a command would work differently on a terminal.</remarks>
+internal sealed class ProgressFileSystem(IFileSystem files, ProgressLine line) : IFileSystem
 {
-    public IFile Open(string path, FileOpenMode use) => new ProgressFile(files.Open(path, use), console);
+    private readonly Lock _gate = new();
+    private FilePasses? _passes;
+
+    public IFile Open(string path, FileOpenMode use) => new ProgressFile(files.Open(path, use), this);
 
     public bool FileExists(string path) => files.FileExists(path);
 
@@ -20,16 +24,47 @@ internal sealed class ProgressFileSystem(IFileSystem files, Terminal console) : 
 
     public void DeleteFile(string path) => files.DeleteFile(path);
 
+    public void DeleteIfEmpty(string directory) => files.DeleteIfEmpty(directory);
+
+    public void CopyAccess(string original, string path) => files.CopyAccess(original, path);
+
+    public void MakePrivate(string path) => files.MakePrivate(path);
+
+    public RetiredFile? Retire(string path) => files.Retire(path);
+
     public IDisposable? TryLockDirectory(string path) => files.TryLockDirectory(path);
+
+    public long FreeBytes(string directory) => files.FreeBytes(directory);
+
+    public IReadOnlyList<string> ListMountPoints(string path) => files.ListMountPoints(path);
+
+    public long? MeasurePageCache() => files.MeasurePageCache();
+
+    public string ReadLabel(string directory) => files.ReadLabel(directory);
+
+    public bool TrySetLabel(string directory, string text) => files.TrySetLabel(directory, text);
 
     public void SyncDirectory(string path) => files.SyncDirectory(path);
 
-    private sealed class ProgressFile(IFile file, Terminal console) : IFile
+    private void Count(string path, long fileBytes, long offset, int bytes)
     {
-        private const int UpdateIntervalBytes = 8 * 1024 * 1024;
+        if (fileBytes < FilePasses.FileBytesMin || line.Current is not { } step)
+        {
+            return;
+        }
 
-        private long _bytes;
-        private long _shownBytes;
+        using var scope = _gate.EnterScope();
+        if (_passes is null || _passes.Step != step || _passes.Path != path)
+        {
+            _passes = new FilePasses(step, path, fileBytes);
+        }
+
+        _passes.Add(offset, bytes);
+    }
+
+    private sealed class ProgressFile(IFile file, ProgressFileSystem owner) : IFile
+    {
+        private long? _bytesAtFirstRead;
 
         public string Path
         {
@@ -42,18 +77,17 @@ internal sealed class ProgressFileSystem(IFileSystem files, Terminal console) : 
         public int Read(long offset, Span<byte> buffer)
         {
             var count = file.Read(offset, buffer);
-            _bytes += count;
-            if (_bytes - _shownBytes >= UpdateIntervalBytes)
-            {
-                _shownBytes = _bytes;
-                console.Errors.Write($"\r{System.IO.Path.GetFileName(Path)}: {Math.Min(100, 100 * _bytes / Math.Max(1, Length))} %");
-                console.Errors.Flush();
-            }
-
+            owner.Count(Path, _bytesAtFirstRead ??= Length, offset, count);
             return count;
         }
 
+        public bool TryReadCached(long offset, Span<byte> buffer) => file.TryReadCached(offset, buffer);
+
+        public bool IsCached(long offset) => file.IsCached(offset);
+
         public void Write(long offset, ReadOnlySpan<byte> data) => file.Write(offset, data);
+
+        public void WriteAhead(long offset, ReadOnlySpan<byte> data, int singlePages) => file.WriteAhead(offset, data, singlePages);
 
         public void SetLength(long length) => file.SetLength(length);
 
@@ -61,16 +95,6 @@ internal sealed class ProgressFileSystem(IFileSystem files, Terminal console) : 
 
         public bool TryLock() => file.TryLock();
 
-        /// <summary>Erases the progress line and closes the file.</summary>
-        public void Dispose()
-        {
-            if (_shownBytes > 0)
-            {
-                console.Errors.Write("\r\u001b[K");
-                console.Errors.Flush();
-            }
-
-            file.Dispose();
-        }
+        public void Dispose() => file.Dispose();
     }
 }

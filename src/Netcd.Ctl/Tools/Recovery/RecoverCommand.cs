@@ -95,7 +95,7 @@ internal static class RecoverCommand
     {
         try
         {
-            return SurvivingCopy.ReadSnapshot(SourceDirectory.Files, path, ArchiveSession.ScratchFolder);
+            return SurvivingCopy.ReadSnapshot(SourceDirectory.FilesFor(call.Console), path, ArchiveSession.ScratchFolder);
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
@@ -108,9 +108,10 @@ internal static class RecoverCommand
     private static async Task<SurvivingCopy?> ExamineAsync(Invocation call, DataDirectoryOptions options)
     {
         var reason = "its log does not say whose it is, and it has no intact db with data.";
+        var files = SourceDirectory.FilesFor(call.Console);
         try
         {
-            if (SurvivingCopy.Read(SourceDirectory.Files, options) is { } copy)
+            if (SurvivingCopy.Read(files, options) is { } copy)
             {
                 if (!new DirectoryReader(SourceDirectory.Files, options).HasLog && copy.LoneBackend is not null)
                 {
@@ -118,7 +119,7 @@ internal static class RecoverCommand
                         $"{options.Path} holds no log, so only its backend database is considered. {WalDirectoryHint}");
                 }
 
-                return await copy.CountAsync(SourceDirectory.Files, ArchiveSession.ScratchFolder);
+                return await copy.CountAsync(files, ArchiveSession.ScratchFolder);
             }
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))

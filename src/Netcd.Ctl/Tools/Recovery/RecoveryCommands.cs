@@ -32,6 +32,7 @@ internal static class RecoveryCommands
             new(FlagKind.Switch, "with-v3", "Backup v3 backend data"),
         ],
         ExtraFlags = [Dialect, WithoutV3],
+        Activity = "copying",
         Run = BackupCommand.RunAsync,
     };
 
@@ -61,6 +62,7 @@ internal static class RecoveryCommands
                 new(FlagKind.Switch, "mark-compacted", "make every watcher list again; required with --bump-revision"),
                 Dialect,
             ],
+            Activity = "restoring",
             Run = RestoreCommand.RunAsync,
         },
         new("verify", "check a data directory or a snapshot file for corruption and suggest fixes")
@@ -68,6 +70,7 @@ internal static class RecoveryCommands
             Arguments = " ",
             IsEtcdctlCommand = false,
             Flags = [DataDirectory, WalDirectory, Snapshot],
+            Activity = "verifying",
             Run = VerifyCommand.RunAsync,
         },
         new("repair", "truncate a torn write at the end of the WAL, keeping a copy")
@@ -81,6 +84,7 @@ internal static class RecoveryCommands
                 new(FlagKind.Switch, "salvage", "also rewrite damaged files with all that is intact, and list what is dropped"),
                 new(FlagKind.Switch, "without-peers", "with --salvage: for a member whose peers are lost for good"),
             ],
+            Activity = "repairing",
             Run = RepairCommand.RunAsync,
         },
         new("recover", "find the newest copy of a stopped cluster, and print the steps that bring it back")
@@ -97,6 +101,7 @@ internal static class RecoveryCommands
                 new(FlagKind.Text, "from", "the copy to use, even if another has more: a member's name, backup, or a timeline's ID"),
                 new(FlagKind.Text, "without", "the names of the members whose machines are gone, separated by commas"),
             ],
+            Activity = "examining the copies",
             Run = RecoverCommand.RunAsync,
         },
         new("dump", "print the snapshots and the WAL of a data directory")
@@ -104,6 +109,7 @@ internal static class RecoveryCommands
             Arguments = " ",
             IsEtcdctlCommand = false,
             Flags = [DataDirectory, WalDirectory],
+            Activity = "dumping",
             Run = DumpCommand.RunAsync,
         },
     ];

@@ -72,7 +72,8 @@ internal static class RestoreCommand
                 await ArchiveRestore.RunAsync(call, output, (replay, needed, clusters) =>
                 {
                     bump = needed;
-                    Write(emptyLog, withoutV3 ? V3Data.None : replay.FreezeV3(), replay.V2Store, replay.AsParent, clusters);
+                    var v3 = withoutV3 ? V3Data.None : ReplayedKeyPasses.Count(replay.FreezeV3(), call.Console);
+                    Write(emptyLog, v3, replay.V2Store, replay.AsParent, clusters);
                 });
             }
         }
@@ -130,8 +131,10 @@ internal static class RestoreCommand
                     RestoredFrom = restoredFrom,
                     IgnoresForce = ignoresForce,
                 };
-                using var progress = new ProgressLine(call.Console, copy.EntryCount);
-                copy.WriteTo([.. targets.Zip(members.Select(initialMember => new WalMetadata(initialMember.Id, cluster)))], progress.Show);
+                using var step = call.Console.Progress.Begin("writing the members");
+                step.Passes = SnapshotRestore.PassesPerMember * targets.Length;
+                copy.WriteTo(
+                    [.. targets.Zip(members.Select(initialMember => new WalMetadata(initialMember.Id, cluster)))], static _ => { });
                 return counted;
             }
             finally

@@ -28,7 +28,7 @@ internal static class SalvageCommand
         }
 
         var (repaired, losses) = DirectorySalvage.Run(
-            SourceDirectory.Files, options, commitsAll: withoutPeers, static member => IdentityHash.OfCluster([member]),
+            SourceDirectory.FilesFor(call.Console), options, commitsAll: withoutPeers, static member => IdentityHash.OfCluster([member]),
             static log => LogFolding.Fold(log, DateTimeOffset.UtcNow),
             log => hasPeers = Approve(call, new DirectoryReader(SourceDirectory.Files, options).Backend, log));
         if (repaired.Count == 0 && !endsRepair)

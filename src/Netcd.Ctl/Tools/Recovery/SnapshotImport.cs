@@ -4,7 +4,7 @@ using Netcd.Client;
 using Netcd.Client.Keys;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
-using Netcd.Ctl.Output;
+using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.Tools.Subtrees;
 using Netcd.Disk;
 using Netcd.Disk.Reading;
@@ -28,17 +28,15 @@ internal static class SnapshotImport
         var keys = KeysOf(call, file);
         call.Console.Output.WriteLine($"starting to import snapshot {file} with {clients} clients");
         using var cluster = await V2Session.OpenAsync(call);
-        using var progress = new ProgressLine(call.Console, keys.Count);
-        var (progressGate, written) = (new Lock(), 0);
+        using var progress = call.Console.Progress.Begin("importing", ProgressUnit.Keys, keys.Count);
+        var written = 0;
         try
         {
             await Parallel.ForEachAsync(keys, new ParallelOptions { MaxDegreeOfParallelism = clients }, async (key, stop) =>
             {
                 await cluster.Client.Keys.SetAsync(key.Path, key.Value, new WriteOptions { TimeToLive = key.TimeToLive }, stop);
-                lock (progressGate)
-                {
-                    progress.Show(++written);
-                }
+                Interlocked.Increment(ref written);
+                progress.Add(amount: 1);
             });
         }
         catch (NetcdException problem)

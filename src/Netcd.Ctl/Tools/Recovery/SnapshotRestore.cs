@@ -13,6 +13,9 @@ namespace Netcd.Ctl.Tools.Recovery;
 /// <remarks>The IDs and the log position are etcdutl's, so the members of one cluster may be restored with either program.</remarks>
 internal static class SnapshotRestore
 {
+    /// <summary>A new database is measured, and then written.</summary>
+    public const int PassesPerMember = 2;
+
     /// <exception cref="CommandException">A flag is invalid, the file is corrupt, or the directory cannot be written.</exception>
     public static async Task RunAsync(SnapshotRestoreOptions options, Terminal console)
     {
@@ -37,6 +40,8 @@ internal static class SnapshotRestore
                 ?? throw V3Exit.Usage($"--bump-revision {options.BumpRevision} leaves no revision for later writes");
             var contents = V3Contents.Read(v3.Buckets);
             var log = SavedSnapshot.LogFor(members.Count);
+            using var step = console.Progress.Begin("writing the member");
+            step.Passes = PassesPerMember;
             new DataCopy(log, members, Dialect.Etcd34, v3, v2Bump: 0) { RestoredFrom = [snapshot.DeriveClusterId()] }
                 .WriteTo([(target, identity)], static _ => { });
             console.Errors.WriteLine(

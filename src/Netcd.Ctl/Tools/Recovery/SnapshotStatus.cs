@@ -1,6 +1,7 @@
 using System.Text;
 using Netcd.Ctl.CommandLine;
 using Netcd.Disk.Backend;
+using Netcd.Disk.Files;
 using Netcd.Mvcc.Persistence;
 using Netcd.Server.Backup;
 
@@ -15,7 +16,7 @@ namespace Netcd.Ctl.Tools.Recovery;
 internal sealed record SnapshotStatus(uint Hash, long Revision, long TotalKey, long TotalSize, string? Version)
 {
     /// <exception cref="CommandException">The file is missing or corrupt.</exception>
-    public static SnapshotStatus Read(string path, bool countsKeys) => DatabaseFile.Read(path, database =>
+    public static SnapshotStatus Read(string path, IFileSystem files, bool countsKeys) => DatabaseFile.Read(path, files, database =>
     {
         var (revision, pairs, version) = (0L, 0L, default(string));
         foreach (var bucket in database.Buckets)

@@ -34,7 +34,8 @@ internal static class SourceDirectory
     public static DirectoryReader ReaderOf(Terminal console, DataDirectoryOptions options) => new(FilesFor(console), options);
 
     /// <summary>Returns a file system that shows the progress of reads on a terminal.</summary>
-    public static IFileSystem FilesFor(Terminal console) => console.IsErrorTerminal ? new ProgressFileSystem(Files, console) : Files;
+    public static IFileSystem FilesFor(Terminal console) =>
+        console.IsErrorTerminal ? new ProgressFileSystem(Files, console.Progress) : Files;
 
     /// <summary>
     /// Checks that all files are readable. Otherwise they would look corrupt or missing, and the remedies for that would do harm.

@@ -201,7 +201,9 @@ internal static class VerifyCommand
         {
             if (!hasLog)
             {
-                using var alone = File.Exists(reader.Backend) ? StoredV3Data.Open(SourceDirectory.Files, reader.Backend) : null;
+                using var alone = File.Exists(reader.Backend)
+                    ? StoredV3Data.Open(SourceDirectory.FilesFor(call.Console), reader.Backend)
+                    : null;
                 V3Contents.Read(alone?.Buckets ?? []);
                 return 0;
             }
@@ -240,8 +242,9 @@ internal static class VerifyCommand
             return Report(call, problem);
         }
 
-        var places = BackendCheck.Run(SourceDirectory.Files, reader.Backend);
-        var again = BackendCheck.Run(SourceDirectory.Files, reader.Backend).Select(static place => place.Offset).ToHashSet();
+        var files = SourceDirectory.FilesFor(call.Console);
+        var places = BackendCheck.Run(files, reader.Backend);
+        var again = BackendCheck.Run(files, reader.Backend).Select(static place => place.Offset).ToHashSet();
         var advice = "Check the device. A member with peers repairs itself from them. Otherwise run \"netcdctl recover\", or save what is "
             + "intact: " + DamageAdvice.SalvageCommand(call.Flags.Text("data-dir"), SourceDirectory.Optional(call, "wal-dir"));
         var faults = places.Where(place => place.Offset == offset || again.Contains(place.Offset))

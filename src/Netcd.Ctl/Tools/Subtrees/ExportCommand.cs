@@ -68,7 +68,7 @@ internal static class ExportCommand
         var directory = call.Argument(index: 0, "key required");
         var options = V2Session.OptionsOf(call);
         using var client = V3Clients.Open(options);
-        var subtree = new V3Subtree(client, directory);
+        var subtree = new V3Subtree(client, directory, call.Console.Progress);
         await ApiChoice.NoteV2KeysAsync(call, options, directory);
         await ApiChoice.NoteSkippedV3KeysAsync(call, client, subtree.Prefix);
         return await subtree.ReadAsync() is { Count: > 0 } entries

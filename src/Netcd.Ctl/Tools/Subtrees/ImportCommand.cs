@@ -2,6 +2,7 @@ using Netcd.Client;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.V2.Keys;
 
@@ -65,8 +66,8 @@ internal static class ImportCommand
     /// <exception cref="CommandException">A change failed. The message says how many were applied.</exception>
     public static async Task ApplyAsync(Invocation call, Subtree subtree, IReadOnlyList<SubtreeChange> changes, int clients)
     {
-        using var progress = new ProgressLine(call.Console, changes.Count);
-        var (progressGate, done, failed) = (new Lock(), 0, default(SubtreeChange));
+        using var progress = call.Console.Progress.Begin("writing", ProgressUnit.Keys, changes.Count);
+        var (done, failed) = (0, default(SubtreeChange));
         try
         {
             foreach (var (phase, parallelism) in new[]
@@ -88,10 +89,8 @@ internal static class ImportCommand
                         throw;
                     }
 
-                    lock (progressGate)
-                    {
-                        progress.Show(++done);
-                    }
+                    Interlocked.Increment(ref done);
+                    progress.Add(amount: 1);
                 });
             }
         }
@@ -129,7 +128,7 @@ internal static class ImportCommand
 
         var options = V2Session.OptionsOf(call);
         using var client = V3Clients.Open(options);
-        var subtree = new V3Subtree(client, directory);
+        var subtree = new V3Subtree(client, directory, call.Console.Progress);
         await ApiChoice.NoteV2KeysAsync(call, options, directory);
         SubtreeEntry[] absolute = [.. entries.Where(entry => entry.Path.StartsWith('/'))];
         if (absolute is [var doubled, ..] && (directory == "/" || (directory.Length > 0 && absolute.Length == entries.Count)))
@@ -148,7 +147,7 @@ internal static class ImportCommand
         }
 
         await subtree.CheckSizeAsync(changes);
-        await subtree.ApplyAsync(changes, call.Console);
+        await subtree.ApplyAsync(changes);
         call.Console.Errors.WriteLine(
             $"{Pluralizer.Of(changes.Count, "change was", "changes were")} made to {subtree.Name}; "
                 + $"{Pluralizer.Of(entries.Count, "key is", "keys are")} as in the file.");

@@ -17,6 +17,7 @@ internal static class SubtreeCommands
             Description = HiddenKeysNote,
             IsEtcdctlCommand = false,
             Flags = [ApiChoice.Flag, new(FlagKind.Switch, "yaml, y", "write YAML and not JSON, as for a file whose name ends in .yaml")],
+            Activity = "exporting",
             Run = ExportCommand.RunAsync,
         },
         new("import", "import the keys of an exported file into a directory")

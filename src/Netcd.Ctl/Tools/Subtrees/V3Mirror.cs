@@ -24,9 +24,9 @@ internal sealed class V3Mirror : IMirror
     {
         (_call, _key, _options) = (call, call.Argument(index: 0, "key required"), V2Session.OptionsOf(call));
         (_targetClient, _sourceClient) = (V3Clients.Open(CopyCommand.TargetOf(call, _options)), V3Clients.Open(_options));
-        _source = new V3Subtree(_sourceClient, _key);
+        _source = new V3Subtree(_sourceClient, _key, call.Console.Progress);
         _renewer = new LeaseRenewer(_targetClient, call.Clock);
-        _target = new V3Subtree(_targetClient, call.Flags.IsGiven("to-key") ? call.Flags.Text("to-key") : _key)
+        _target = new V3Subtree(_targetClient, call.Flags.IsGiven("to-key") ? call.Flags.Text("to-key") : _key, call.Console.Progress)
         {
             Renewer = call.Flags.Switch("once") ? null : _renewer, // A watch shows the expiry of a lease, but not its renewals.
         };
@@ -71,7 +71,7 @@ internal sealed class V3Mirror : IMirror
         return new MirrorDiff(V3Subtree.Diff(await _target.ReadAsync(), wanted, prune: true), wanted.Count, []);
     }
 
-    public Task ApplyAsync(IReadOnlyList<SubtreeChange> changes) => _target.ApplyAsync(changes, _call.Console);
+    public Task ApplyAsync(IReadOnlyList<SubtreeChange> changes) => _target.ApplyAsync(changes);
 
     public IAsyncEnumerable<IReadOnlyList<SubtreeChange>> WatchAsync(CancellationToken cancellationToken) =>
         _source.WatchAsync(cancellationToken);

@@ -6,6 +6,7 @@ using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.Tools.Batches;
 
 namespace Netcd.Ctl.Tools.Subtrees;
@@ -13,7 +14,8 @@ namespace Netcd.Ctl.Tools.Subtrees;
 /// <summary>The v3 keys with a prefix. Bytes that are not UTF-8 are kept in the entries as <see cref="ArgumentBytes"/> does.</summary>
 /// <param name="client">The client of the cluster.</param>
 /// <param name="directory">Empty for all keys. Otherwise a slash is added if it lacks one, so that files fit both APIs.</param>
-internal sealed class V3Subtree(NetcdV3Client client, string directory)
+/// <param name="progress">Shows reads and writes.</param>
+internal sealed class V3Subtree(NetcdV3Client client, string directory, ProgressLine progress)
 {
     /// <summary>The longest TTL that a server grants.</summary>
     public const long TtlSecondsMax = 9_000_000_000;
@@ -54,7 +56,8 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
         var (entries, ttls) = (new List<SubtreeEntry>(), new Dictionary<long, long>());
         try
         {
-            await foreach (var page in client.Keys.RangePagesAsync(new() { Key = Range.Key, RangeEnd = Range.End }))
+            var pages = client.Keys.RangePagesAsync(new() { Key = Range.Key, RangeEnd = Range.End });
+            await foreach (var page in pages.ShowProgress(progress, "reading"))
             {
                 Header = page.Header;
                 foreach (var key in page.Kvs)
@@ -126,9 +129,9 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
 
     /// <summary>Applies the changes in transactions, and shows the progress.</summary>
     /// <exception cref="CommandException">A transaction failed. The message says how many changes were applied.</exception>
-    public async Task ApplyAsync(IReadOnlyList<SubtreeChange> changes, Terminal console)
+    public async Task ApplyAsync(IReadOnlyList<SubtreeChange> changes)
     {
-        using var progress = new ProgressLine(console, changes.Count);
+        using var step = progress.Begin("writing", ProgressUnit.Keys, changes.Count);
         var done = 0;
         try
         {
@@ -151,7 +154,8 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory)
             }
 
             await client.Keys.TxnAsync(txn);
-            progress.Show(done += batch.Count);
+            done += batch.Count;
+            step.Add(batch.Count);
             if (Renewer is null)
             {
                 _leasesByTtl.Clear();

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Netcd.Client.V3;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.Tools.Diagnosis;
 using Netcd.GoText;
 using Netcd.Server.Compatibility.Checking;
@@ -18,7 +19,8 @@ internal sealed record ComparedMember(TrialMember Member, PeerComparison Compari
     public static string Format(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>Reads the keys of both members, but only if their hashes differ.</summary>
-    public static async Task<ComparedMember> ReadAsync(TrialCluster cluster, MemberProbeResult learner, TrialMember etcd)
+    public static async Task<ComparedMember> ReadAsync(
+        TrialCluster cluster, MemberProbeResult learner, TrialMember etcd, ProgressLine progress)
     {
         var compared = new ComparedMember(etcd, PeerComparison.Parse(learner.Metrics.All, etcd.Id));
         if (compared.Comparison.Last is not { Differs: true } || etcd.Probe is null)
@@ -30,7 +32,7 @@ internal sealed record ComparedMember(TrialMember Member, PeerComparison Compari
         {
             using var ours = cluster.Connect(learner);
             using var theirs = cluster.Connect(etcd.Probe);
-            return compared with { Keys = await KeyDifferences.FindAsync(ours, theirs) };
+            return compared with { Keys = await KeyDifferences.FindAsync(ours, theirs, progress) };
         }
         catch (NetcdV3Exception problem)
         {

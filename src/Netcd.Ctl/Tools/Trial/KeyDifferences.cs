@@ -3,6 +3,7 @@ using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output.Progress;
 
 namespace Netcd.Ctl.Tools.Trial;
 
@@ -17,11 +18,11 @@ internal sealed record KeyDifferences(long Revision, long Count, IReadOnlyList<(
 
     /// <summary>Reads all keys of both members, at the newest revision that both have.</summary>
     /// <exception cref="NetcdV3Exception">A member refuses a read.</exception>
-    public static async Task<KeyDifferences> FindAsync(NetcdV3Client learner, NetcdV3Client etcd)
+    public static async Task<KeyDifferences> FindAsync(NetcdV3Client learner, NetcdV3Client etcd, ProgressLine progress)
     {
         var revision = Math.Min(await ReadRevisionAsync(etcd), await ReadRevisionAsync(learner));
-        await using var ours = ReadAsync(learner, revision).GetAsyncEnumerator();
-        await using var theirs = ReadAsync(etcd, revision).GetAsyncEnumerator();
+        await using var ours = KeysOf(ReadAsync(learner, revision)).GetAsyncEnumerator();
+        await using var theirs = KeysOf(ReadAsync(etcd, revision).ShowProgress(progress, "comparing")).GetAsyncEnumerator();
         var (own, other) = (await NextAsync(ours), await NextAsync(theirs));
         var (first, count) = (new List<(string, string)>(), 0L);
         while ((own ?? other) is not null)
@@ -52,7 +53,9 @@ internal sealed record KeyDifferences(long Revision, long Count, IReadOnlyList<(
     private static async Task<long> ReadRevisionAsync(NetcdV3Client member) =>
         (await member.Keys.RangeAsync(new RangeRequest { Key = V3KeyRange.All.Key, Serializable = true })).Header.Revision;
 
-    private static async IAsyncEnumerable<KeyValue> ReadAsync(NetcdV3Client member, long revision)
+    private static IAsyncEnumerable<KeyValue> KeysOf(IAsyncEnumerable<RangeResponse> pages) => pages.SelectMany(static page => page.Kvs);
+
+    private static async IAsyncEnumerable<RangeResponse> ReadAsync(NetcdV3Client member, long revision)
     {
         var request = new RangeRequest
         {
@@ -65,11 +68,7 @@ internal sealed record KeyDifferences(long Revision, long Count, IReadOnlyList<(
         while (true)
         {
             var page = await member.Keys.RangeAsync(request);
-            foreach (var key in page.Kvs)
-            {
-                yield return key;
-            }
-
+            yield return page;
             if (!page.More)
             {
                 yield break;

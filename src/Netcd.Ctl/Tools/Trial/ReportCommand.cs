@@ -37,7 +37,7 @@ internal static class ReportCommand
         List<ComparedMember> etcds = [];
         foreach (var voter in cluster.Voters.Where(static voter => !voter.IsNetcd))
         {
-            etcds.Add(await ComparedMember.ReadAsync(cluster, probe, voter));
+            etcds.Add(await ComparedMember.ReadAsync(cluster, probe, voter, call.Console.Progress));
         }
 
         if (etcds.Count == 0)

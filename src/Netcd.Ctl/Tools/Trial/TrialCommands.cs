@@ -41,6 +41,7 @@ internal static class TrialCommands
                     new(FlagKind.Text, "peer-ca-file", "the `file` with the CA of the peers"),
                     DryRun,
                 ],
+                Activity = "adding the learner",
                 Run = static call => RunAsync(call, BeginCommand.RunAsync),
             },
             new("report", "compare the learner with the etcd members, and report any obstacles to a swap")
@@ -49,6 +50,7 @@ internal static class TrialCommands
                 Description = "It exits with 0 if nothing does, with 5 if something does, and with 4 if that is not known yet.",
                 IsEtcdctlCommand = false,
                 Flags = [Name],
+                Activity = "examining the members",
                 Run = static call => RunAsync(call, ReportCommand.RunAsync),
             },
             new("end", "remove the learner from the cluster; its backup and its files stay")
@@ -56,6 +58,7 @@ internal static class TrialCommands
                 Arguments = " ",
                 IsEtcdctlCommand = false,
                 Flags = [Name, new(FlagKind.Text, "peer-url", "the peer `URL` of a learner that never started"), DryRun],
+                Activity = "removing the learner",
                 Run = static call => RunAsync(call, EndCommand.RunAsync),
             },
         ],

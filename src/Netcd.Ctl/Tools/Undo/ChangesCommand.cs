@@ -98,7 +98,6 @@ internal sealed class ChangesCommand
                     using var replay = session.Replay(span, start, ArchiveSession.ScratchFolder);
                     foreach (var (key, isDeletion, ofObject) in isV2 ? ReadV2(replay, _prefix, until) : ReadV3(replay, until))
                     {
-                        session.EndProgress();
                         Print(UndoPoint.Of(replay.Point), replay.User, key, isDeletion, ofObject);
                     }
                 }

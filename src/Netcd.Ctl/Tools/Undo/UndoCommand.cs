@@ -40,6 +40,7 @@ internal static class UndoCommand
             new(FlagKind.Switch, "other-cluster", "write into a cluster that the backup or the snapshot does not come from"),
             new(FlagKind.Switch, "ignore-quota", "begin even if a quota may stop it halfway"),
         ],
+        Activity = "undoing",
         Run = RunAsync,
     };
 

@@ -31,6 +31,7 @@ internal sealed class DiskUsageCommand(Invocation call, string prefix)
             new(FlagKind.Number, "limit", "how many of the largest prefixes to show; 0 for all", "20"),
             new(FlagKind.Text, "snapshot", "read this `file` of \"snapshot save\", or the db of a stopped member, and no cluster"),
         ],
+        Activity = "counting",
         Run = call => new DiskUsageCommand(call, call.Arguments.Count > 0 ? call.Arguments[0] : "").RunAsync(),
     };
 
@@ -111,7 +112,7 @@ internal sealed class DiskUsageCommand(Invocation call, string prefix)
             }
 
             using var client = V3Clients.Open(options);
-            if (!await LiveUsage.ReadV3Async(client, _prefix, now.Header.Revision, counter))
+            if (!await LiveUsage.ReadV3Async(client, _prefix, now.Header.Revision, counter, call.Console.Progress))
             {
                 call.Console.Errors.WriteLine("Note: Old v3 revisions are not counted, because this user may not read all keys.");
             }

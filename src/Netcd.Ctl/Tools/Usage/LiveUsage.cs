@@ -7,6 +7,7 @@ using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Client.V3.Watching;
+using Netcd.Ctl.Output.Progress;
 
 namespace Netcd.Ctl.Tools.Usage;
 
@@ -44,31 +45,32 @@ internal static class LiveUsage
 
     /// <summary>Counts the keys at the compacted revision, and then every event up to <paramref name="revision"/>.</summary>
     /// <returns>False if the user may not watch all keys, so that only the current ones are counted.</returns>
-    public static async Task<bool> ReadV3Async(NetcdV3Client client, byte[] prefix, long revision, UsageCounter counter)
+    public static async Task<bool> ReadV3Async(
+        NetcdV3Client client, byte[] prefix, long revision, UsageCounter counter, ProgressLine progress)
     {
         try
         {
-            await ReadEventsAsync(client, from: 1, revision, counter);
+            await ReadEventsAsync(client, from: 1, revision, counter, progress);
         }
         catch (WatchCanceledException compacted) when (compacted.CompactRevision > 0 && counter.IsEmpty)
         {
-            await ReadKeysAsync(client, prefix, compacted.CompactRevision, counter);
-            await ReadEventsAsync(client, compacted.CompactRevision + 1, revision, counter);
+            await ReadKeysAsync(client, prefix, compacted.CompactRevision, counter, progress);
+            await ReadEventsAsync(client, compacted.CompactRevision + 1, revision, counter, progress);
         }
         catch (WatchCanceledException) when (counter.IsEmpty)
         {
-            await ReadKeysAsync(client, prefix, revision, counter);
+            await ReadKeysAsync(client, prefix, revision, counter, progress);
             return false;
         }
 
         return true;
     }
 
-    private static async Task ReadKeysAsync(NetcdV3Client client, byte[] prefix, long revision, UsageCounter counter)
+    private static async Task ReadKeysAsync(NetcdV3Client client, byte[] prefix, long revision, UsageCounter counter, ProgressLine progress)
     {
         var range = V3KeyRange.Prefix(ByteString.CopyFrom(prefix));
         var request = new RangeRequest { Key = range.Key, RangeEnd = range.End, Revision = revision };
-        await foreach (var page in client.Keys.RangePagesAsync(request))
+        await foreach (var page in client.Keys.RangePagesAsync(request).ShowProgress(progress, "reading the keys"))
         {
             foreach (var key in page.Kvs)
             {
@@ -78,13 +80,14 @@ internal static class LiveUsage
     }
 
     /// <remarks>It watches all keys: only then does each revision have an event, which shows when the last one has arrived.</remarks>
-    private static async Task ReadEventsAsync(NetcdV3Client client, long from, long to, UsageCounter counter)
+    private static async Task ReadEventsAsync(NetcdV3Client client, long from, long to, UsageCounter counter, ProgressLine progress)
     {
         if (to < Math.Max(from, 2)) // Revision 1 is the empty store.
         {
             return;
         }
 
+        using var step = progress.Begin("reading the changes", ProgressUnit.Revisions, to - from + 1);
         var request = new WatchCreateRequest { Key = V3KeyRange.All.Key, RangeEnd = V3KeyRange.All.End, StartRevision = from };
         await foreach (var response in client.Watch(request))
         {
@@ -93,9 +96,14 @@ internal static class LiveUsage
                 counter.Add(change.Kv.Key.Span, change.Kv.Value.Length, change.Type == Event.Types.EventType.Delete);
             }
 
-            if (response.Events is [.., var last] && last.Kv.ModRevision >= to)
+            if (response.Events is [.., var last])
             {
-                return;
+                if (last.Kv.ModRevision >= to)
+                {
+                    return;
+                }
+
+                step.Set(last.Kv.ModRevision - from + 1, to - from + 1);
             }
         }
     }

@@ -4,6 +4,7 @@ using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.V3.Keys;
 using Netcd.SharedSource;
 
@@ -46,7 +47,8 @@ internal static class CheckCommands
         var load = new CheckLoad(PrefixOf(call).Key, keyBytes: 256, valueBytes: 1024);
         using (var timeout = new CancellationTokenSource(duration))
         {
-            await RunAsync(call, load, token => load.RunAsync(clients, long.MaxValue, workload.PutsPerSecond, token), timeout.Token);
+            await RunAsync(
+                call, load, total: null, token => load.RunAsync(clients, long.MaxValue, workload.PutsPerSecond, token), timeout.Token);
         }
 
         await CleanUpAsync(call, session, clients[0]);
@@ -75,7 +77,8 @@ internal static class CheckCommands
                 + $"{workload.Clients} concurrent clients].");
         var load = new CheckLoad(PrefixOf(call).Key, keyBytes: 512, valueBytes: 512);
         var isComplete = await RunAsync(
-            call, load, token => load.RunAsync(clients, workload.Keys, double.PositiveInfinity, token), CancellationToken.None);
+            call, load, workload.Keys, token => load.RunAsync(clients, workload.Keys, double.PositiveInfinity, token),
+            CancellationToken.None);
         var after = await ReadMemoryAsync(session, clients[0].Options, "after");
         await CleanUpAsync(call, session, clients[0]);
         if (PrintErrors(session, load) || after is null || !isComplete)
@@ -140,20 +143,13 @@ internal static class CheckCommands
     }
 
     /// <summary>Runs a load with a progress line. Returns false if Ctrl-C or the token stopped it.</summary>
-    private static async Task<bool> RunAsync(Invocation call, CheckLoad load, Func<CancellationToken, Task> run, CancellationToken timeout)
+    private static async Task<bool> RunAsync(
+        Invocation call, CheckLoad load, long? total, Func<CancellationToken, Task> run, CancellationToken timeout)
     {
         using var stop = new CtrlCHandler(timeout);
-        var progress = call.Console.IsErrorTerminal ? call.Console.Errors : TextWriter.Null;
-        var running = run(stop.Token);
-        while (await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(1), CancellationToken.None)) != running)
-        {
-            progress.Write($"\r{load.Completed} writes");
-            progress.Flush();
-        }
-
-        progress.Write("\r\u001b[K");
-        progress.Flush();
-        await running;
+        using var step = call.Console.Progress.Begin("writing", ProgressUnit.Writes, total);
+        load.Progress = step.Meter;
+        await run(stop.Token);
         return !stop.Token.IsCancellationRequested;
     }
 

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output.Progress;
 
 namespace Netcd.Ctl.V3.Cluster;
 
@@ -14,6 +15,9 @@ internal sealed class CheckLoad(ByteString prefix, int keyBytes, int valueBytes)
     private long _started;
     private double _sum;
     private double _sumOfSquares;
+
+    /// <summary>Counts the puts, also those that fail.</summary>
+    public ProgressMeter? Progress { get; set; }
 
     public long Completed { get; private set; }
 
@@ -47,6 +51,7 @@ internal sealed class CheckLoad(ByteString prefix, int keyBytes, int valueBytes)
                 }
 
                 await PutAsync(client);
+                Progress?.Add(amount: 1);
             }
         }));
         PutsPerSecond = Completed / clock.Elapsed.TotalSeconds;

@@ -28,6 +28,7 @@ internal static class MaintenanceCommands
             EndpointCommands.ClusterFlag,
             new(FlagKind.Text, "data-dir", "Optional. If present, defragments a data directory not in use by etcd."),
         ],
+        Activity = "defragmenting",
         Run = DefragAsync,
     };
 

@@ -3,6 +3,7 @@ using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Output.Progress;
 
 namespace Netcd.Ctl.V3.Cluster;
 
@@ -16,6 +17,7 @@ internal static class SnapshotSaveCommand
     public static Command Command { get; } = new("save", "Stores an etcd node backend snapshot to a given file")
     {
         Arguments = "<filename>",
+        Activity = "saving the snapshot",
         Run = RunAsync,
     };
 
@@ -35,7 +37,7 @@ internal static class SnapshotSaveCommand
         try
         {
             await V3Session.LoginAsync(client);
-            version = await SaveAsync(client, path, stop.Token);
+            version = await SaveAsync(client, path, call.Console.Progress, stop.Token);
             if (await LacksLeaderAsync(client, call.Clock))
             {
                 V3Session.Warn(
@@ -80,18 +82,27 @@ internal static class SnapshotSaveCommand
     }
 
     /// <returns>The storage version; empty before 3.6.</returns>
-    private static async Task<string> SaveAsync(NetcdV3Client client, string path, CancellationToken cancellationToken)
+    private static async Task<string> SaveAsync(
+        NetcdV3Client client, string path, ProgressLine progress, CancellationToken cancellationToken)
     {
         using var file = Create(path);
-        var (size, version) = await client.Maintenance.SnapshotWithVersionAsync(file.Stream, cancellationToken);
+        var (size, version) = await ReceiveAsync(client, file.Stream, progress, cancellationToken);
         if (size % SectorBytes != SHA256.HashSizeInBytes)
         {
             throw Failed($"sha256 checksum not found [bytes: {size}]");
         }
 
-        RequireValidHash(file.Stream);
+        RequireValidHash(file.Stream, progress);
+        using var step = progress.Begin("waiting for the disk");
         file.Commit();
         return version;
+    }
+
+    private static async Task<(long Bytes, string Version)> ReceiveAsync(
+        NetcdV3Client client, Stream file, ProgressLine progress, CancellationToken cancellationToken)
+    {
+        using var step = progress.Begin("saving the snapshot", ProgressUnit.Bytes, total: null);
+        return await client.Maintenance.SnapshotWithProgressAsync(file, step.Set, cancellationToken);
     }
 
     private static OutputFile Create(string path)
@@ -108,8 +119,9 @@ internal static class SnapshotSaveCommand
         }
     }
 
-    private static void RequireValidHash(FileStream file)
+    private static void RequireValidHash(FileStream file, ProgressLine progress)
     {
+        using var step = progress.Begin("checking the snapshot", ProgressUnit.Bytes, file.Length);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = new byte[256 * 1024];
         file.Position = 0;
@@ -118,6 +130,7 @@ internal static class SnapshotSaveCommand
             var chunk = buffer.AsSpan(0, (int)Math.Min(remaining, buffer.Length));
             file.ReadExactly(chunk);
             hash.AppendData(chunk);
+            step.Add(chunk.Length);
         }
 
         var stored = buffer.AsSpan(0, SHA256.HashSizeInBytes);

@@ -4,6 +4,7 @@ using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output.Progress;
 
 namespace Netcd.Ctl.V3.Keys;
 
@@ -79,13 +80,16 @@ internal static class MirrorCommand
 
         async Task CopyAsync()
         {
+            using var step = call.Console.Progress.Begin("copying", ProgressUnit.Keys, total: null);
             await foreach (var page in source.Keys.RangePagesAsync(new() { Key = range.Key, RangeEnd = range.End }))
             {
                 revision = page.Header.Revision;
+                step.Meter?.Total ??= page.Count;
                 foreach (var key in page.Kvs)
                 {
                     await destination.Keys.PutAsync(new PutRequest { Key = Rename(key.Key), Value = key.Value });
                     Interlocked.Increment(ref total);
+                    step.Add(amount: 1);
                 }
             }
         }

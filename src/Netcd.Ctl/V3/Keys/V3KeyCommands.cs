@@ -112,6 +112,7 @@ internal static class V3KeyCommands
     {
         Arguments = "[options] <revision>",
         Flags = [new(FlagKind.Switch, "physical", "'true' to wait for compaction to physically remove all old revisions")],
+        Activity = "compacting",
         Run = call =>
         {
             V3Exit.Require(call.Arguments.Count == 1, "compaction command needs 1 argument");

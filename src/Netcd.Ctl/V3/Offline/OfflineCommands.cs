@@ -17,11 +17,12 @@ internal static class OfflineCommands
     private static readonly Command Status = new("status", "Gets backend snapshot status of a given file")
     {
         Arguments = "<filename>",
+        Activity = "reading",
         Run = PrintStatus,
     };
 
     private static readonly Command Restore =
-        new("restore", "Restores an etcd member snapshot to an etcd directory") { Run = RestoreAsync };
+        new("restore", "Restores an etcd member snapshot to an etcd directory") { Activity = "restoring", Run = RestoreAsync };
 
     /// <summary>Only <c>defrag</c> waits for a lock, and before 3.7 without a limit.</summary>
     public static CommandFlag LockTimeout =>
@@ -65,6 +66,7 @@ internal static class OfflineCommands
     public static Command Defrag { get; } = new("defrag", "Defragments the storage of the etcd")
     {
         Flags = [new(FlagKind.Text, "data-dir", "Required. Defragments a data directory not in use by etcd.") { IsRequired = true }],
+        Activity = "defragmenting",
         Run = call => SucceedAsync(OfflineDefrag.RunAsync(call.Flags.Text("data-dir"), call.Console, call.Global.Duration("timeout"))),
     };
 
@@ -78,6 +80,7 @@ internal static class OfflineCommands
             new(FlagKind.Text, "backup-wal-dir", "Path to the backup wal dir"),
             new(FlagKind.Switch, "with-v3", "Backup v3 backend data", "true"),
         ],
+        Activity = "copying",
         Run = call => SucceedAsync(BackupCommand.RunAsync(
             new BackupOptions(call.Flags.Text("data-dir"), call.Flags.Text("backup-dir"))
             {
@@ -157,7 +160,7 @@ internal static class OfflineCommands
     {
         V3Exit.Require(call.Arguments.Count == 1, "snapshot status requires exactly one argument");
         var printer = new V3Output(call);
-        var status = SnapshotStatus.Read(call.Arguments[0], countsKeys: printer.IsAtLeast36);
+        var status = SnapshotStatus.Read(call.Arguments[0], SourceDirectory.FilesFor(call.Console), countsKeys: printer.IsAtLeast36);
         string[] version = status.Version is null && !printer.IsAtLeast36 ? [] : [status.Version ?? ""];
         var table = new TextTable(
             ["hash", "revision", "total keys", "total size", .. version.Select(_ => "version")],

@@ -15,6 +15,7 @@ internal static class OfflineHashCommand
         Arguments = "<filename>",
         IsOfEtcd36 = true,
         Flags = [new(FlagKind.Number, "rev", "maximum revision to hash (default: latest revision)")],
+        Activity = "hashing",
         Run = Run,
     };
 
@@ -26,8 +27,8 @@ internal static class OfflineHashCommand
         }
 
         var (printer, asked) = (new V3Output(call), call.Flags.Number("rev"));
-        var hash = DatabaseFile.Read(path, database => StoredBuckets.Load(database.Buckets, MvccLoader.Buckets).Hash(asked, out var error)
-            ?? throw V3Exit.Fail(
+        var hash = DatabaseFile.Read(path, SourceDirectory.FilesFor(call.Console), database =>
+            StoredBuckets.Load(database.Buckets, MvccLoader.Buckets).Hash(asked, out var error) ?? throw V3Exit.Fail(
                 $"mvcc: required revision {(error == V3Error.Compacted ? "has been compacted" : "is a future revision")}"));
         var revision = asked == 0 ? hash.Revision : asked;
         var table = new TextTable(["hash", "hash revision", "compact revision"], [[$"{hash.Hash}", $"{revision}", $"{hash.Compacted}"]]);

@@ -23,6 +23,7 @@ internal static class V2StoreCheck
                     new(FlagKind.Text, "data-dir", "Required. A data directory not in use by etcd.") { IsRequired = true },
                     new(FlagKind.Text, "wal-dir", "Optional. A dedicated WAL directory."),
                 ],
+                Activity = "checking",
                 Run = Run,
             },
         ],

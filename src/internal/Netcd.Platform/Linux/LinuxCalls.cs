@@ -12,6 +12,9 @@ internal static partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "preadv2")]
     public static partial nint PReadV2(SafeFileHandle file, in IoVector vector, int count, long offset, int flags);
 
+    [LibraryImport("libc", EntryPoint = "ioctl")]
+    public static partial int Ioctl(int descriptor, nuint request, [Out] ushort[] result);
+
     [LibraryImport("libc", EntryPoint = "mmap")]
     public static partial nint Map(nint address, nint bytes, int protection, int flags, SafeFileHandle file, long offset);
 

@@ -19,6 +19,13 @@ internal abstract class UnixConsole(int localFlagsWord) : SystemConsole
         Environment.GetEnvironmentVariable("TERM") is not (null or "" or "dumb")
         && !(kind == StandardOutputKind.Error ? Console.IsErrorRedirected : Console.IsOutputRedirected);
 
+    public sealed override bool IsOutputFile()
+    {
+        using var handle = new SafeFileHandle((int)StandardOutputKind.Output, ownsHandle: false);
+        using var output = new FileStream(handle, FileAccess.Write, bufferSize: 0);
+        return output.CanSeek;
+    }
+
     public sealed override NoEchoInput OpenInputWithoutEcho() => Silence(new SafeFileHandle(InputDescriptor, ownsHandle: false));
 
     public sealed override NoEchoInput? OpenTerminalWithoutEcho()

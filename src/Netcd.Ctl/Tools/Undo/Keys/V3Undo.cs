@@ -4,6 +4,7 @@ using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.Tools.Batches;
 using Netcd.Ctl.Tools.Undo.Sources;
 
@@ -21,6 +22,8 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
     /// <summary>Whether to change even the keys that another live lease holds.</summary>
     public required bool AllowsConflicts { get; init; }
 
+    public required ProgressLine Progress { get; init; }
+
     public V3KeyRange Range { get; } = isExact ? V3KeyRange.Of(prefix) : V3KeyRange.Prefix(prefix);
 
     /// <summary>The keys that the cluster had at the start.</summary>
@@ -30,7 +33,8 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
     public async Task<long> ReadStartAsync()
     {
         long? revision = null;
-        await foreach (var page in client.Keys.RangePagesAsync(new() { Key = Range.Key, RangeEnd = Range.End, KeysOnly = true }))
+        var pages = client.Keys.RangePagesAsync(new() { Key = Range.Key, RangeEnd = Range.End, KeysOnly = true });
+        await foreach (var page in pages.ShowProgress(Progress, "listing the present keys"))
         {
             revision ??= page.Header.Revision;
             foreach (var pair in page.Kvs)
@@ -42,8 +46,15 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
         return revision ?? 0;
     }
 
-    public async Task RunAsync(UndoSource source, IEnumerable<KeyValue> archived)
+    /// <param name="source">Where the old keys come from.</param>
+    /// <param name="archived">The old keys.</param>
+    /// <param name="archivedCount">Their number, for the progress; null if it is unknown.</param>
+    public async Task RunAsync(UndoSource source, IEnumerable<KeyValue> archived, long? archivedCount)
     {
+        // A key that both sides have counts twice, since nobody knows beforehand how many those are.
+        using var step = Progress.Begin(
+            report.IsDryRun ? "comparing (old + present)" : "undoing (old + present)", ProgressUnit.Keys,
+            archivedCount + _startRevisions.Count);
         await using var renewer = new LeaseRenewer(client, clock);
         var leases = new UndoLeases(client, source, renewer);
 
@@ -58,6 +69,7 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
         var isWarningDue = false;
         await foreach (var (present, wanted) in PairAsync(archived))
         {
+            step.Add(present is null || wanted is null ? 1 : 2);
             var isArgument = KeyOf(present, wanted) == Range.Key; // It is the first of its prefix.
             isWarningDue |= isArgument;
             if (present is not null && wanted is not null && present.Value == wanted.Value

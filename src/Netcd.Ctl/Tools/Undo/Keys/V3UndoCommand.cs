@@ -20,7 +20,11 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
 
     public async Task<int> RunAsync(PointInTime pointInTime, NetcdClientOptions options)
     {
-        var undo = new V3Undo(client, prefix, _isExact, _report, call.Clock) { AllowsConflicts = call.Flags.Switch("allow-conflicts") };
+        var undo = new V3Undo(client, prefix, _isExact, _report, call.Clock)
+        {
+            AllowsConflicts = call.Flags.Switch("allow-conflicts"),
+            Progress = call.Console.Progress,
+        };
         var revision = await undo.ReadStartAsync();
         await source.OpenAsync(_report);
         await source.MoveToAsync(pointInTime, revision);
@@ -69,7 +73,9 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
             && (isRewind || exact is { RestoresUid: true } or { CancelsDeletion: true });
         return _report.Finish(source.Point, isRestartDue ? UndoSteps.Restart : null);
 
-        Task UndoAsync() => undo.RunAsync(source, wanted);
+        Task UndoAsync() => undo.RunAsync(source, wanted, call.Console.IsErrorTerminal ? CountWanted() : null);
+
+        long? CountWanted() => wanted.TryGetNonEnumeratedCount(out var count) ? count : source.Count(undo.Range);
     }
 
     /// <summary>The revision of a deletion, in place of the one before it, must not cost the object that has the name now.</summary>

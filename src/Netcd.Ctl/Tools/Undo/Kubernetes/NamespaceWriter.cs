@@ -1,6 +1,6 @@
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Output;
+using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.Tools.Batches;
 using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 
@@ -29,9 +29,8 @@ internal sealed class NamespaceWriter(Invocation call, Registry registry, List<P
         }
 
         await ReadNamespaceAsync(mayBeMissing: _space.State == UndoState.Create);
-        using (var progress = new ProgressLine(call.Console, groups.Sum(static group => group.Objects.Count)))
+        using (var progress = call.Console.Progress.Begin("writing", ProgressUnit.Keys, groups.Sum(static group => group.Objects.Count)))
         {
-            var done = 0;
             var writer = new BatchWriter<PlannedObject>(
                 static one => one.Wanted.Pair.CalculateSize(), CreateAsync,
                 static one => one.Set(
@@ -48,7 +47,7 @@ internal sealed class NamespaceWriter(Invocation call, Registry registry, List<P
                 }
 
                 await writer.AddAsync(members);
-                progress.Show(done += members.Count);
+                progress.Add(members.Count);
             }
 
             await writer.FlushAsync();

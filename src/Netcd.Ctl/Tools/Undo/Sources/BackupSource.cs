@@ -1,10 +1,11 @@
+using KeyRange = Netcd.Mvcc.Requests.KeyRange;
 using Netcd.Client.V3;
+using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Tools.Archive;
 using Netcd.Mvcc;
 using Netcd.Server.Backup.Archive;
-using KeyRange = Netcd.Mvcc.Requests.KeyRange;
 
 namespace Netcd.Ctl.Tools.Undo.Sources;
 
@@ -55,8 +56,6 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client)
             {
                 // It applies one write.
             }
-
-            session.EndProgress();
         }
 
         if (_replay?.V3Store is not { } store || point.Revision < store.CompactedRevision || point.Revision > store.CurrentRevision)
@@ -70,6 +69,9 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client)
 
     public override Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys) => Task.FromResult(Read(Replay.V3Store, keys, Point.Revision));
 
+    public override long? Count(V3KeyRange range) => (Replay.V3Store.Range(
+        new(new KeyRange(range.Key.Memory, range.End.Memory)) { CountOnly = true, Revision = Point.Revision }) as V3Result.Found)?.Count;
+
     public override long? TtlOf(long lease) => Replay.V3Store.Leases.TryFind(lease, out var old) ? old.TtlSeconds : 1;
 
     public override Task ReadLaterAsync(KeySelection keys, Func<PastChange, bool> visit)
@@ -82,7 +84,6 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client)
             goesOn = VisitAll(Point.Revision);
         }
 
-        session.EndProgress();
         return Task.CompletedTask;
 
         bool VisitAll(long after) => ReplayedChange.Read(Replay, keys, after, new PointInTime()).All(change => visit(change.ReadValues()));
@@ -141,7 +142,6 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client)
                     visit(change.ReadValues());
                 }
 
-                session.EndProgress();
                 Point = UndoPoint.Of(Replay.Point);
                 until = new PointInTime { Revision = start.Revision };
                 end = start.Time ?? end;

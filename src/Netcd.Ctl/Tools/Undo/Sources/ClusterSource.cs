@@ -7,6 +7,7 @@ using Netcd.Client.V3.Watching;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.Tools.Archive;
 
 namespace Netcd.Ctl.Tools.Undo.Sources;
@@ -14,7 +15,8 @@ namespace Netcd.Ctl.Tools.Undo.Sources;
 /// <summary>The old revisions of the running cluster. A compaction may take them at any time, so each read is kept in memory.</summary>
 /// <param name="client">The cluster.</param>
 /// <param name="readable">A key that the user may read.</param>
-internal sealed class ClusterSource(NetcdV3Client client, ByteString readable) : UndoSource
+/// <param name="console">Shows the progress.</param>
+internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, Terminal console) : UndoSource
 {
     /// <summary>
     /// etcd sends a watch 1,000 old revisions at a time, and reads all later ones for each batch while its writes wait. The cost grows
@@ -22,7 +24,7 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable) :
     /// </summary>
     private const int WatchedRevisionsMax = 10_000;
 
-    private readonly TemporarySnapshot _snapshot = new();
+    private readonly TemporarySnapshot _snapshot = new(console);
     private UndoReport? _report;
     private bool? _usesSnapshot;
 
@@ -144,6 +146,7 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable) :
     private async Task WatchAsync(KeySelection keys, Func<PastChange, bool> visit)
     {
         var all = V3KeyRange.All;
+        using var step = console.Progress.Begin("reading the changes", ProgressUnit.Revisions, LastRevision - Point.Revision);
         try
         {
             await foreach (var response in client.Watch(
@@ -154,6 +157,11 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable) :
                 if (!goesOn || (response.Events is [.., var last] && last.Kv.ModRevision >= LastRevision))
                 {
                     return;
+                }
+
+                if (response.Events is [.., var newest])
+                {
+                    step.Set(newest.Kv.ModRevision - Point.Revision, LastRevision - Point.Revision);
                 }
             }
         }
@@ -209,6 +217,7 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable) :
         return ranges;
     }
 
-    private IAsyncEnumerable<RangeResponse> ReadPagesAsync(V3KeyRange range, bool keysOnly) =>
-        client.Keys.RangePagesAsync(new() { Key = range.Key, RangeEnd = range.End, Revision = Point.Revision, KeysOnly = keysOnly });
+    private IAsyncEnumerable<RangeResponse> ReadPagesAsync(V3KeyRange range, bool keysOnly) => client.Keys
+        .RangePagesAsync(new() { Key = range.Key, RangeEnd = range.End, Revision = Point.Revision, KeysOnly = keysOnly })
+        .ShowProgress(console.Progress, "reading the old keys");
 }

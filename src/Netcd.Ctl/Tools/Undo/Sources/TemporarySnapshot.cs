@@ -1,13 +1,14 @@
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.Tools.Archive;
 using Netcd.Ctl.Tools.Recovery;
 
 namespace Netcd.Ctl.Tools.Undo.Sources;
 
 /// <summary>A snapshot that a command saves for its own use. It has all secrets of the cluster, so it is private and short-lived.</summary>
-internal sealed class TemporarySnapshot : IDisposable
+internal sealed class TemporarySnapshot(Terminal console) : IDisposable
 {
     private readonly string _path = Path.Combine(ArchiveSession.ScratchFolder, $"netcdctl-{Guid.NewGuid():N}.db");
     private SnapshotSource? _source;
@@ -19,7 +20,7 @@ internal sealed class TemporarySnapshot : IDisposable
         if (_source is null)
         {
             await SaveAsync(client);
-            _source = new SnapshotSource(_path, skipsHashCheck: false, SourceDirectory.Files);
+            _source = new SnapshotSource(_path, skipsHashCheck: false, SourceDirectory.FilesFor(console));
             if (!OperatingSystem.IsWindows())
             {
                 File.Delete(_path); // The open file stays readable, and is gone however the process ends.
@@ -46,7 +47,8 @@ internal sealed class TemporarySnapshot : IDisposable
         try
         {
             using var file = OutputFile.Create(_path);
-            await client.Maintenance.SnapshotAsync(file.Stream, stop.Token);
+            using var step = console.Progress.Begin("saving a snapshot", ProgressUnit.Bytes, total: null);
+            await client.Maintenance.SnapshotWithProgressAsync(file.Stream, step.Set, stop.Token);
             file.Commit();
         }
         catch (OperationCanceledException)

@@ -41,9 +41,10 @@ internal abstract class UndoSource : IDisposable
 
         try
         {
-            return await UseAsync(!call.Flags.IsGiven("snapshot") ? new ClusterSource(cluster, V3KeyRange.Prefix(prefix).Key)
+            return await UseAsync(!call.Flags.IsGiven("snapshot")
+                ? new ClusterSource(cluster, V3KeyRange.Prefix(prefix).Key, call.Console)
                 : call.Flags.Text("snapshot") is { Length: > 0 } path
-                    ? new SnapshotSource(path, call.Flags.Switch("skip-hash-check"), SourceDirectory.Files)
+                    ? new SnapshotSource(path, call.Flags.Switch("skip-hash-check"), SourceDirectory.FilesFor(call.Console))
                 : throw ArchiveFlags.Error("--snapshot needs a file from \"netcdctl snapshot save\""));
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
@@ -103,6 +104,9 @@ internal abstract class UndoSource : IDisposable
 
     /// <summary>Returns keys in order. No compaction can take them any more, and they can be enumerated until the next move.</summary>
     public abstract Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys);
+
+    /// <summary>Counts the keys in a range, if that needs no reading of them. Otherwise returns null.</summary>
+    public virtual long? Count(V3KeyRange range) => null;
 
     /// <summary>Returns the first of a few keys that exists; null if none does, as far as the user may see.</summary>
     public virtual Task<ByteString?> FindFirstAsync(IReadOnlyList<ByteString> keys) =>

@@ -15,6 +15,9 @@ internal static partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "posix_fadvise")]
     public static partial int Advise(SafeFileHandle file, long offset, long bytes, int advice);
 
+    [LibraryImport("libc", EntryPoint = "ioctl")]
+    public static partial int Ioctl(int descriptor, nuint request, [Out] ushort[] result);
+
     [LibraryImport("libc", EntryPoint = "mmap")]
     public static partial nint Map(nint address, nint bytes, int protection, int flags, SafeFileHandle file, long offset);
 

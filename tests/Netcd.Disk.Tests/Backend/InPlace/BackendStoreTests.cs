@@ -93,7 +93,7 @@ public sealed class BackendStoreTests
         model.Store.SpareBytes = 2_000_000;
 
         model.Compact(0.8);
-        Assert.InRange(model.Settle(), 20, 80);
+        Assert.InRange(model.Settle(), 6, 20); // A step reads only the 800 values that survive.
         Assert.InRange(model.Disk.ReadAll(ModelBackend.Path).Length - model.Store.UsedBytes, 1_900_000, 2_500_000);
 
         model.Store.SpareBytes = 0;

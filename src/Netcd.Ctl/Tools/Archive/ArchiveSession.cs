@@ -79,11 +79,18 @@ internal sealed class ArchiveSession : IDisposable
 
     public string DescribeAbsence() => $"there is no backup at {_call.Flags.Text("backup-url")}{DescribeDeleted()}";
 
-    public ArchiveReplay Replay(ArchiveSpan span, PointInTime pointInTime, string near) =>
-        ArchiveReplay.Open(Store, span, pointInTime, near, CountReads());
+    public ArchiveReplay Replay(ArchiveSpan span, PointInTime pointInTime, string near)
+    {
+        var (onRead, onBase) = CountReads();
+        return ArchiveReplay.Open(Store, span, pointInTime, near, onRead, onBase);
+    }
 
     /// <summary>Restores each base of a span and every write after it, and returns the number of writes.</summary>
-    public long Verify(ArchiveSpan span) => ArchiveReplay.Verify(Store, span, ScratchFolder, CountReads());
+    public long Verify(ArchiveSpan span)
+    {
+        var (onRead, onBase) = CountReads();
+        return ArchiveReplay.Verify(Store, span, ScratchFolder, onRead, onBase);
+    }
 
     public void Dispose() => Store.Dispose();
 
@@ -95,11 +102,11 @@ internal sealed class ArchiveSession : IDisposable
         OpenBucket = bucket => bucket.IsAzure ? new AzureObjectStore(bucket, call.Variable) : new S3ObjectStore(bucket, call.Variable),
     };
 
-    /// <summary>A replay goes on reading after it is opened, and does not say how much it will need.</summary>
-    private Action<long> CountReads()
+    /// <summary>The time left is that of the base. A replay does not say how many writes it will need after that.</summary>
+    private (Action<long> OnRead, Action<long> OnBase) CountReads()
     {
         var meter = _call.Console.Progress.Current?.BeginPart("reading the backup", bytes: null);
-        return bytes => meter?.Add(bytes);
+        return (bytes => meter?.Add(bytes), bytes => meter?.Total = meter.Done + bytes);
     }
 
     private string DescribeDeleted() => IncludesDeleted(_call) ? "" : OptionsOf(_call).KeepsDeletedBases() switch

@@ -85,6 +85,8 @@ internal sealed class ProgressFileSystem(IFileSystem files, ProgressLine line) :
 
         public bool IsCached(long offset) => file.IsCached(offset);
 
+        public void Prefetch(long offset, int bytes) => file.Prefetch(offset, bytes);
+
         public void Write(long offset, ReadOnlySpan<byte> data) => file.Write(offset, data);
 
         public void WriteAhead(long offset, ReadOnlySpan<byte> data, int singlePages) => file.WriteAhead(offset, data, singlePages);

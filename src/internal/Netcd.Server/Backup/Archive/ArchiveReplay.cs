@@ -31,9 +31,10 @@ public sealed class ArchiveReplay : IDisposable
     private Entry? _last;
     private bool _ownsStores = true;
 
-    private ArchiveReplay(ArchiveStore archive, ArchiveSpan span, BaseName name, string near, Action<long> onRead)
+    private ArchiveReplay(ArchiveStore archive, ArchiveSpan span, BaseName name, string near, Action<long> onRead, Action<long>? onBase)
     {
         var manifest = archive.ReadManifest(name);
+        onBase?.Invoke(manifest.Bytes);
         (_archive, _span, _base, _onRead) = (archive, span, name, onRead);
         _segments = new SegmentPath(archive, span.Chain);
         _rollbacks = new RollbackTimes(archive, span.Chain);
@@ -76,10 +77,12 @@ public sealed class ArchiveReplay : IDisposable
     /// <param name="pointInTime">The point in time.</param>
     /// <param name="near">A path on a disk with space for the v3 data.</param>
     /// <param name="onRead">Gets the size of each object that was read.</param>
+    /// <param name="onBase">Gets the size of a base before it is read.</param>
     /// <exception cref="IOException">An object cannot be read or used.</exception>
-    public static ArchiveReplay Open(ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, string near, Action<long> onRead)
+    public static ArchiveReplay Open(
+        ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, string near, Action<long> onRead, Action<long>? onBase = null)
     {
-        var replay = OpenBase(archive, span, pointInTime, near, onRead);
+        var replay = OpenBase(archive, span, pointInTime, near, onRead, onBase);
         try
         {
             while (replay.MoveNext(pointInTime))
@@ -102,7 +105,7 @@ public sealed class ArchiveReplay : IDisposable
     /// <exception cref="IOException">No base can be used, or the object store fails.</exception>
     public static ArchiveReplay OpenUntilDamage(ArchiveStore archive, ArchiveSpan span, string near, out string? damage)
     {
-        var replay = OpenBase(archive, span, new PointInTime(), near, onRead: static _ => { });
+        var replay = OpenBase(archive, span, new PointInTime(), near, onRead: static _ => { }, onBase: null);
         damage = null;
         try
         {
@@ -127,12 +130,12 @@ public sealed class ArchiveReplay : IDisposable
     /// <summary>Restores each base of a span and every write after it, and compares them with what the cluster has recorded.</summary>
     /// <returns>The number of writes.</returns>
     /// <exception cref="ArchiveException">An object cannot be used, or a result differs.</exception>
-    public static long Verify(ArchiveStore archive, ArchiveSpan span, string near, Action<long> onRead)
+    public static long Verify(ArchiveStore archive, ArchiveSpan span, string near, Action<long> onRead, Action<long>? onBase = null)
     {
         var writes = 0L;
         for (var i = 0; i < span.Bases.Count; i++)
         {
-            using var replay = new ArchiveReplay(archive, span, span.Bases[i], near, onRead) { IsVerifying = true };
+            using var replay = new ArchiveReplay(archive, span, span.Bases[i], near, onRead, onBase) { IsVerifying = true };
             replay.RequireStateOf(span.Bases[i]);
             var next = i + 1 < span.Bases.Count ? span.Bases[i + 1] : (BaseName?)null;
             var end = next is { } name ? archive.ReadManifest(name).Point.Id.Index : ulong.MaxValue;
@@ -203,7 +206,8 @@ public sealed class ArchiveReplay : IDisposable
     private Version? StorageVersion => _replay.State.Cluster.View is { Features.HasStorageVersion: true } view ? view.ParsedVersion : null;
 
     /// <summary>Loads the newest intact base before a point in time.</summary>
-    private static ArchiveReplay OpenBase(ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, string near, Action<long> onRead)
+    private static ArchiveReplay OpenBase(
+        ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, string near, Action<long> onRead, Action<long>? onBase)
     {
         foreach (var name in span.Bases.Skip(1).Reverse())
         {
@@ -211,7 +215,7 @@ public sealed class ArchiveReplay : IDisposable
             {
                 if (pointInTime.Follows(span.Clocks.Correct(archive.ReadManifest(name).Point)))
                 {
-                    return new ArchiveReplay(archive, span, name, near, onRead);
+                    return new ArchiveReplay(archive, span, name, near, onRead, onBase);
                 }
             }
             catch (ArchiveException)
@@ -220,7 +224,7 @@ public sealed class ArchiveReplay : IDisposable
             }
         }
 
-        return new ArchiveReplay(archive, span, span.Bases[0], near, onRead);
+        return new ArchiveReplay(archive, span, span.Bases[0], near, onRead, onBase);
     }
 
     private void RequireLater(ArchivedEntry next, PointInTime until)

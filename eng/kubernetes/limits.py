@@ -16,7 +16,7 @@ LIMIT_MIB = 256
 CLIENTS_PER_ROUND, CLIENTS_MAX, KEYS_MAX = 40, 10_000, 5_000_000
 KEYS_PER_TRANSACTION = 100
 PREFIX, END = "/registry/configmaps/default/", "/registry/configmaps/default0"
-SIZING_RULE_KEYS = ((LIMIT_MIB - 200) << 20) // 600  # docs/sizing.md
+SIZING_RULE_KEYS = ((LIMIT_MIB - 200) << 20) // 600  # A few more than docs/sizing.md allows.
 
 
 def fill_small_member(space: Namespace) -> None:

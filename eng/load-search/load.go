@@ -132,7 +132,7 @@ func (l load) keys() int {
 	return l.clients / l.watchersPerKey
 }
 
-// memoryBytes is the size of the container that docs/sizing.md asks for.
+// memoryBytes is the size of the container: a little less than docs/sizing.md asks for.
 func (l load) memoryBytes() int {
 	connections, connectionBytes := l.clients+l.shortWorkers, 12<<10
 	switch {

@@ -34,7 +34,7 @@ internal sealed class KubeDayWorkload(LoadTestOptions options) : BenchWorkload("
         Load(cluster);
         using var traffic = new KubeTraffic(cluster.Members, options);
         Thread.Sleep(TimeSpan.FromSeconds(5));
-        List<Metric> metrics = [];
+        List<Metric> metrics = [new("db MB", new FileInfo(cluster.Leader.BackendPath).Length / 1e6, Better.Lower)];
         foreach (var phase in Phases.Intersect(options.Phases))
         {
             var first = metrics.Count;

@@ -62,7 +62,7 @@ internal sealed class SpaceAdvice(IReadOnlyList<MemberProbeResult> members, IRea
                 FindingLevel.Warning,
                 $"The v3 index of member {member} uses {100 * share:0} % of its memory; at 100 % v3 puts are rejected",
                 "Values stay on disk, so give each member 200 MiB of memory plus 650 bytes for each revision, or compact. "
-                    + "A key with a lease needs 250 bytes more. For keys of over 50 bytes, see sizing.md.",
+                    + "A key with a lease needs 250 bytes more, and each lease 2,000. For keys of over 50 bytes, see sizing.md.",
                 Alert.NetcdV3MemoryAlmostUsed);
         }
     }

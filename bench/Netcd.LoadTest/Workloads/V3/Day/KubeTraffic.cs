@@ -104,10 +104,11 @@ internal sealed class KubeTraffic : IDisposable
 
     private async Task SendAsync(long number, long dueAt)
     {
+        BenchServer member;
         StoreClient client;
         lock (_gate)
         {
-            client = _served[Random.Shared.Next(_served.Count)].Client;
+            (member, client) = _served[Random.Shared.Next(_served.Count)];
         }
 
         var (kind, pod) = (Mix[(int)(number % Mix.Length)], KubeObjects.Pod(Random.Shared.Next(_options.Pods)));
@@ -126,6 +127,8 @@ internal sealed class KubeTraffic : IDisposable
         }
         catch (Exception failure) when (IsFailure(failure))
         {
+            var (name, seconds) = (member.Member.Options.Name, Stopwatch.GetElapsedTime(dueAt).TotalSeconds);
+            await Console.Error.WriteLineAsync($"  {name}, after {seconds:0.0} s: {failure.Message.ReplaceLineEndings(" ")}");
         }
 
         lock (_gate)

@@ -35,8 +35,8 @@ internal sealed class MemberEvents(ServerCluster cluster, KubeTraffic traffic)
         member.Member.Options = member.Member.Options with { JoinsExisting = true };
     });
 
-    /// <summary>Restarts the members in turn, as another program if one is given. Returns the slowest start.</summary>
-    public double RestartAll(ServerProgram? program) => cluster.Members.Max(member =>
+    /// <summary>Restarts the members in turn and the leader last, as another program if one is given. Returns the slowest start.</summary>
+    public double RestartAll(ServerProgram? program) => cluster.Members.OrderBy(static member => member.IsLeader).Max(member =>
     {
         var seconds = Restart(member, program ?? member.Member.Program, whileStopped: static () => { });
         Thread.Sleep(PauseBetweenMembers);
@@ -46,6 +46,7 @@ internal sealed class MemberEvents(ServerCluster cluster, KubeTraffic traffic)
     private double Restart(BenchServer member, ServerProgram program, Action whileStopped)
     {
         traffic.Disconnect(member);
+        Console.Error.WriteLine($"  {member.Member.Options.Name} stops{(member.IsLeader ? ", and was the leader" : "")}");
         member.Stop();
         whileStopped();
         var seconds = LargeStore.Seconds(() =>

@@ -187,7 +187,8 @@ export default {
   share: 'Share',
   total: 'Total',
   usageHint: 'Sizes are those of keys and values; the quota also counts a header per revision. A compaction frees old revisions. '
-    + 'Values stay on disk, so give each member 200 MiB of memory plus 650 bytes for each revision, or 900 with a lease.',
+    + 'Values stay on disk, so give each member 200 MiB of memory plus 650 bytes for each revision. '
+    + 'A key with a lease needs 250 bytes more, and each lease 2,000.',
   usageHintEtcd: 'Sizes are those of keys and values. Old revisions are counted only for netcd.',
   usageTruncated: 'The {n} largest are listed.',
   usageApproximate: 'There are too many names to track: the total is exact, but a row may be missing or too low.',

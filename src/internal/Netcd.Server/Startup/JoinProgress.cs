@@ -42,7 +42,8 @@ internal sealed class JoinProgress(
         }
 
         var (left, gained) = (committed - Math.Min(committed, applied), (double)done - (committed - Math.Min(committed, _last.Committed)));
-        MemberLog.CatchesUp(logger, left, (long)(done / seconds), TimeLeft(left, gained / seconds));
+        var timeLeft = TimeLeft(left, gained / seconds);
+        MemberLog.CatchesUp(logger, left, (long)(done / seconds), timeLeft);
         return true;
     }
 
@@ -60,7 +61,8 @@ internal sealed class JoinProgress(
         }
         else
         {
-            MemberLog.ReceivesSnapshotPart(logger, (long)(bytes / MB), (long)(total / MB), rate / MB, TimeLeft(total - bytes, rate));
+            var timeLeft = TimeLeft(total - bytes, rate);
+            MemberLog.ReceivesSnapshotPart(logger, (long)(bytes / MB), (long)(total / MB), rate / MB, timeLeft);
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Files;
 using Netcd.Wire.Buckets;

@@ -15,7 +15,7 @@ internal static class InitialCorruptionCheck
         MvccReader store, PeerHashes peers, TimeSpan timeout, ILogger logger, CancellationToken cancellationToken)
     {
         MemberLog.InitialCheckStarts(logger);
-        var hash = store.HashChecksums(revision: 0, out _)!.Value; // The current revision always has one.
+        var hash = store.HashChecksums(revision: 0, out _, cancellationToken)!.Value; // The current revision always has one.
         var others = await peers.FetchAllAsync(hash.Revision, timeout, cancellationToken);
         if (peers.Compare(hash.Hash, hash.Compacted, others) is not { } dispute)
         {

@@ -2,7 +2,7 @@
 """Measures netcd beside etcd, and writes the tables of docs/performance.md and the figures and the chart of the READMEs.
 
 Run it as root on an idle machine. NETCD is the binary, with netcdctl beside it. The part "main" takes about ten minutes. The others
-take as long or less; "kubernetes" needs TMPDIR on a tmpfs.
+take as long or less, but "large" takes that for each round, and needs 40 GB in TMPDIR. "kubernetes" needs TMPDIR on a tmpfs.
 A table whose measurement fails stays as it was.
 """
 import argparse
@@ -32,7 +32,7 @@ GO_CLIENTS, GO_WORKLOADS = ROOT / "artifacts/figures/go-clients", ("handshake", 
 IMAGE_ROOT, LIBRARIES = ROOT / "artifacts/figures/image", f"usr/lib/{os.uname().machine}-linux-gnu"
 IN_IMAGE = " in the image"  # Ends a source of go-clients in which netcd has the libraries of its container image.
 OPTIONS = "--seconds 2"
-SMOKE_OPTIONS, SMOKE_CLIENTS = "--keys 2000 --pods 3000 --pod-bytes 500", "--clients 100"
+SMOKE_OPTIONS, SMOKE_CLIENTS = "--keys 2000 --pods 3000 --pod-bytes 500 --mb 20", "--clients 100"
 README_ROW = re.compile(r"^\| ([^|]+) \|.*(<!-- `([^`]+)`: (.+) -->) \|$", re.MULTILINE)
 
 
@@ -185,6 +185,7 @@ PLAIN_PEAK, TLS_PEAK = "peak --plain", "peak"
 SLOW_SYNCS, FAR_ZONES = "cloud --sync-delay 2.5", "cloud --round-trip 20"
 SUSTAINED = "kubeday --mtls --volume 125,3000,800 --rate 150 --pods 10000 --phases steady,compact,replace"
 SESSIONS = "sessions --clients 5000"
+LARGE = "v3scale --mb 9000 --steps restart,join,shrink"
 
 # Each table goes between the page's comments "figures: NAME" and "end". The READMEs' figures come first.
 PARTS: dict[str, dict[str, Table]] = {
@@ -247,6 +248,18 @@ PARTS: dict[str, dict[str, Table]] = {
             ("12 s without an event", SUSTAINED, "steady, write p99 ms"),
             ("a compaction, and the 20 s after it", SUSTAINED, "compact, write p99 ms"),
             ("the replacement of a member, and the 5 s after it", SUSTAINED, "replace, write p99 ms"),
+        ]),
+    },
+    "large": {
+        "large": Comparison([
+            ("loading the keys, s", LARGE, "load, s"),
+            ("the most memory meanwhile, MB", LARGE, "load, most own memory MB"),
+            ("from a kill to the next read, s", LARGE, "start after kill -9, s"),
+            ("the memory after that start, MB", LARGE, "start after kill -9, own memory MB"),
+            ("a new member joins, s", LARGE, "learner joins, s"),
+            ("the longest put meanwhile, ms", LARGE, "learner joins, longest put ms"),
+            ("nine tenths are compacted: the longest put, ms", LARGE, "compact nine tenths, longest put ms"),
+            ("the file's size afterwards, over that of the data", LARGE, "compact nine tenths, db over content"),
         ]),
     },
     "tls": {

@@ -22,7 +22,12 @@ public sealed class JoinProgressTests
     [InlineData(500_000_000, true, "loading the leader's snapshot of 500 MB")]
     public void A_snapshot_is_logged_with_its_rate_and_the_time_left(long expectedBytes, bool isLoading, string line)
     {
-        _snapshot = new SnapshotProgress(_clock.GetTimestamp()) { Bytes = 500_000_000, ExpectedBytes = expectedBytes, IsLoading = isLoading };
+        _snapshot = new SnapshotProgress(_clock.GetTimestamp())
+        {
+            Bytes = 500_000_000,
+            ExpectedBytes = expectedBytes,
+            IsLoading = isLoading,
+        };
         _clock.Advance(TimeSpan.FromSeconds(10));
 
         Assert.True(_progress.TryLog());

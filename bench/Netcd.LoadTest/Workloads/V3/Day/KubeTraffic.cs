@@ -125,6 +125,10 @@ internal sealed class KubeTraffic : IDisposable
             // The second field is a get's key, and a transaction's "succeeded".
             hasFailed = ProtoFields.Find(await client.SendAsync(kind == 'g' ? "KV/Range" : "KV/Txn", request), field: 2).Number == 0;
         }
+        catch (Exception failure) when (IsFailure(failure) && _isStopped)
+        {
+            return; // The run is over.
+        }
         catch (Exception failure) when (IsFailure(failure))
         {
             var (name, seconds) = (member.Member.Options.Name, Stopwatch.GetElapsedTime(dueAt).TotalSeconds);

@@ -8,15 +8,25 @@ import time
 from collections.abc import Callable, Collection
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from typing import NamedTuple
 
 import network
 from cluster import Cluster, Programs
+from known_limits import KNOWN_LIMITS
 from steps import Operator, Procedure
 from tools import StepFailed
 from verdict import Outcome, find_fault, has_avoidable_loss
 
 SETTLE_SECONDS = 25  # Well over the 15 s for which a start waits at most.
 CATCH_UP_SECONDS = 40
+
+
+class Failure(NamedTuple):
+    """Where the tested program has failed."""
+
+    position: int
+    procedure: Procedure
+    outcome: Outcome
 
 
 def side_by_side(names: Collection[str], action: Callable[[str], Outcome]) -> dict[str, Outcome]:
@@ -41,10 +51,10 @@ def follow_all(clusters: dict[str, Cluster], procedure: Procedure) -> dict[str, 
     return side_by_side(clusters, lambda name: clusters[name].observe(procedure.tried, CATCH_UP_SECONDS, outcomes[name]))
 
 
-def compare(clusters: dict[str, Cluster], procedures: list[Procedure], report: list[str]) -> tuple[Procedure, Outcome] | None:
+def compare(clusters: dict[str, Cluster], procedures: list[Procedure], report: list[str]) -> Failure | None:
     """Returns where the tested program has failed, if it has. Closes and removes the clusters that cannot go on."""
     outcomes: dict[str, Outcome] = {}
-    for previous, procedure in zip([procedures[0], *procedures], procedures):
+    for position, (previous, procedure) in enumerate(zip([procedures[0], *procedures], procedures)):
         for name, outcome in outcomes.items():
             if outcome.refused or (outcome.serving != set(previous.tried) and not procedure.is_remedy):
                 clusters.pop(name).close()
@@ -57,11 +67,11 @@ def compare(clusters: dict[str, Cluster], procedures: list[Procedure], report: l
             fault = "a program does not start, so nothing was compared"
         if fault:
             report.append(f"  fault: {fault}")
-            return procedure, outcomes["tested"]
+            return Failure(position, procedure, outcomes["tested"])
     return None
 
 
-def run_once(programs: dict[str, Programs], seed: int, folder: Path, report: list[str]) -> tuple[Procedure, Outcome] | None:
+def run_once(programs: dict[str, Programs], seed: int, folder: Path, report: list[str]) -> Failure | None:
     operator = Operator(seed)
     clusters = {name: Cluster(programs[name], operator.site, folder / name) for name in programs}
     try:
@@ -80,7 +90,10 @@ def run_seed(programs: dict[str, Programs], seed: int, folder: Path) -> str:
     report: list[str] = []
     if (failure := run_once(programs, seed, folder / "first", report)) is None:
         result = "passed"
-    elif has_avoidable_loss(*failure) or run_once(programs, seed, folder / "second", report):
+    elif (limit := KNOWN_LIMITS.get(seed)) and (failure.position, failure.outcome) == (limit.position, limit.outcome):
+        result = "expected failure"
+        report.append(f"  known issue: docs/known-issues.md#{limit.anchor}")
+    elif has_avoidable_loss(failure.procedure, failure.outcome) or run_once(programs, seed, folder / "second", report):
         result = "FAILED"
     else:
         result = "unconfirmed"
@@ -130,11 +143,12 @@ def main() -> int:
     network.become_router()
     with ThreadPoolExecutor(options.jobs) as pool:
         results = list(pool.map(lambda seed: run_seed(programs, seed, options.output.absolute() / str(seed)), seeds))
-    failed = [seed for seed, result in zip(seeds, results) if result == "FAILED"]
-    unconfirmed = [seed for seed, result in zip(seeds, results) if result == "unconfirmed"]
+    failed, unconfirmed, expected = ([seed for seed, result in zip(seeds, results) if result == wanted]
+                                     for wanted in ("FAILED", "unconfirmed", "expected failure"))
     if failed or unconfirmed:
         print(f"replay: eng/operator-search.sh --released {released} {options.netcd}", *failed, *unconfirmed)
-    print(f"operator-search: {results.count('passed')} passed, {len(failed)} failed {failed}, {len(unconfirmed)} unconfirmed {unconfirmed}")
+    print(f"operator-search: {results.count('passed')} passed, {len(failed)} failed {failed}, {len(unconfirmed)} unconfirmed {unconfirmed}"
+          + (f", {len(expected)} expected to fail {expected}" if expected else ""))
     return 1 if failed else 0
 
 

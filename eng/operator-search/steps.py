@@ -1,5 +1,4 @@
 """Draws an operator's procedures for three machines. The draw depends on the seed alone."""
-import itertools
 import random
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -59,12 +58,6 @@ def together(machines: Machines, *actions: str) -> list[Step]:
     return [Step(action, machines) for action in actions]
 
 
-def boots_replacements_after_backup(procedures: list[Procedure]) -> bool:
-    """After a recovery from the backup, replacements wait only if the first cluster has lived long enough to write to that backup."""
-    later = itertools.dropwhile(lambda procedure: Step("recover") not in procedure.steps, procedures)
-    return any(procedure.name == "boot replacements" for procedure in later)
-
-
 class Operator:
     """Remembers the membership that the procedures so far should have left."""
 
@@ -77,7 +70,6 @@ class Operator:
 
     def draw(self) -> list[Procedure]:
         procedures = self.install()
-        first_drawn = len(procedures)
         for _ in range(self.random.choice([2, 2, 3])):
             if len(procedures[-1].tried) < len(self.members):
                 break
@@ -85,9 +77,6 @@ class Operator:
             drawn = self.random.choice(self.list_kinds())()
             drawn[0].steps.insert(0, leader)
             procedures += drawn
-        first_steps = procedures[first_drawn].steps
-        if boots_replacements_after_backup(procedures) and Step("await-backup") not in first_steps:
-            first_steps.insert(0, Step("await-backup"))
         return procedures
 
     def list_kinds(self) -> list[Callable[[], list[Procedure]]]:

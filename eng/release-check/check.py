@@ -19,8 +19,9 @@ class Check:
     name: str
     need: Need
     commands: tuple[str, ...]
-    # Prefixes of the paths that it reads. A file that no check names, such as each in src/, is an input of all.
+    # Prefixes of the paths that it reads. A file that no check names, such as a source in src/, is an input of all, unless it is a page.
     inputs: tuple[str, ...] = ()
     # Files that it leaves for the others. Its result ends when they change.
     outputs: tuple[str, ...] = ()
     is_repeated: bool = False  # It finds out by itself what is up to date.
+    is_long: bool = False  # Once it has passed, it runs again only for another version.

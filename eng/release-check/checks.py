@@ -2,6 +2,7 @@
 
 import platform
 import re
+from dataclasses import replace
 from pathlib import Path
 
 import samples
@@ -11,6 +12,8 @@ TARGET = "linux-arm64" if platform.machine() == "aarch64" else "linux-x64"
 NATIVE = f"artifacts/native/{TARGET}"
 # Those with v3 before that of eng/last-release.sh.
 RELEASES = ("b245ae1", "c0695c13", "6acc161d", "e55fc8d4", "6f586e13", "6a227c01", "e47e662e", "fb7f0528")
+LONG = ("node", "kubernetes-soak", "soak", "disasters", "simulator", "alerts", "operator-search", "load-search", "random", "wine", "full",
+        "large-backup", "client-runtimes")
 
 KUBERNETES = ("eng/kubernetes", "eng/capacity/connection.py", "docs/kubernetes.md")
 SERVER_TESTS = ("tests/Netcd.EndToEnd.Tests/", "tests/Netcd.Conformance.", "tests/Netcd.Console.Tests/")
@@ -51,8 +54,10 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
 
     end_to_end = list_sources("tests/Netcd.EndToEnd.Tests")
     large_backup = "A_large_store_is_archived"
-    older_build = "" if is_exhaustive else "--managed "  # A fifth of the time. Formats and protocols are the same.
-    return [
+    simulator = "The_seeds_of_this_commit_pass"
+    # A managed build takes a fifth of the time. Formats and protocols are the same.
+    older_releases = RELEASES if is_exhaustive else (f"--managed {RELEASES[-1]}",)
+    checks = [
         Check("tools", Need.SET_UP, (
             "eng/install-test-tools.sh nghttp2-client podman qemu-system-x86 qemu-user runc skopeo strace umoci",
             "eng/etcd35.sh", "eng/azurite.sh", "eng/debian-root.sh", "eng/build-release.sh",
@@ -65,6 +70,7 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
 
         Check("disasters", Need.CORE, run_tests(named("Netcd.Simulation.Disasters."), "tests/Netcd.Simulation"),
               list_sources("tests/Netcd.Simulation")),
+        Check("simulator", Need.CORE, run_tests(named(simulator), "tests/Netcd.Simulation"), list_sources("tests/Netcd.Simulation")),
 
         Check("last-release", Need.DISK, (f"eng/last-release.sh --without-capacity {sample(['--changed'])}",),
               ("eng/last-release.sh", *SERVER_TESTS)),
@@ -85,7 +91,7 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
             "--seed 141", "--seed 3 --etcds 2")), (*end_to_end, "eng/chaos.sh")),
         on_kubernetes("full", Need.TIME, "full"),
         Check("upgrade", Need.TIME, tuple(f"NETCD_NO_BUILD=1 eng/upgrade-check.sh {arguments}" for arguments in (
-            *(older_build + release for release in RELEASES), samples.read_last_release())), (*end_to_end, "eng/upgrade-check.sh")),
+            *older_releases, samples.read_last_release())), (*end_to_end, "eng/upgrade-check.sh")),
         on_kubernetes("kubernetes", Need.TIME, ""),
         Check("undo", Need.TIME, tuple(f"eng/kubernetes.sh {scenario}" for scenario in (
             "backup", "mistakes etcd", "mistakes netcd", "trial", "agent")),
@@ -100,7 +106,7 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
         # Its builds and simulations make other tests miss their deadlines, and miss their own beside other checks.
         Check("packages", Need.MACHINE, run_tests("Tier=Release" + without(
             "SoakTests", "Cluster.Releases.", "EndToEnd.Tests.Alerts.", "EndToEnd.Tests.Backup.", "Netcd.Simulation.Disasters.",
-            "DisasterSampleTests"), "netcd.slnx"), (EVERY_FILE,)),
+            "DisasterSampleTests", simulator), "netcd.slnx"), (EVERY_FILE,)),
         on_kubernetes("compose", Need.MACHINE, "compose"),
         Check("capacity", Need.MACHINE, ("eng/capacity.sh",), ("eng/capacity",)),
         # One of etcd's tests starts etcdctl 400 times within its own limit of 60 s.
@@ -110,3 +116,4 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
         on_kubernetes("node", Need.MACHINE, f"node {sample(samples.list_node_scenarios())}",
                       "docs/helm.md", "docs/bitnami.md", "docs/undo.md"),
     ]
+    return [replace(check, is_long=check.name in LONG) for check in checks]

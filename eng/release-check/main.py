@@ -14,11 +14,11 @@ from pathlib import Path
 from check import Check, Need
 from checks import NATIVE, list_checks
 from results import Results
-from samples import git, read_last_release
+from samples import draw_seed, git, read_last_release, read_version
 from schedule import Schedule
 
 LIMIT_HOURS, EXHAUSTIVE_LIMIT_HOURS = 2, 4  # For one check.
-ROW = "{:<16} {:<10} {:>8}  {:<9} {}"
+ROW = "{:<16} {:<10} {:>8}  {:<10} {}"
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -40,7 +40,7 @@ def set_variables(is_exhaustive: bool) -> None:
     for name in [name for name in os.environ if name.startswith("NETCD")]:
         del os.environ[name]
     os.environ.update(
-        DOTNET_CLI_TELEMETRY_OPTOUT="1", DOTNET_NOLOGO="1", NETCD_EXHAUSTIVE=str(int(is_exhaustive)),
+        DOTNET_CLI_TELEMETRY_OPTOUT="1", DOTNET_NOLOGO="1", NETCD_EXHAUSTIVE=str(int(is_exhaustive)), NETCD_COMMIT_SEED=str(draw_seed()),
         MSBUILDDISABLENODEREUSE="1",  # A shared node would keep the priority of one check, and end with it.
         NETCD_PROGRAM=os.path.abspath(f"{NATIVE}/netcd"), NETCDCTL_PROGRAM=os.path.abspath(f"{NATIVE}/netcdctl"))
 
@@ -66,7 +66,8 @@ def main() -> int:
     set_variables(arguments.exhaustive)
     checks = list_checks(arguments.exhaustive)
     sdk = subprocess.run(["dotnet", "--version"], stdout=subprocess.PIPE, text=True, check=True).stdout
-    results = Results(Path("artifacts/release-check"), checks, f"{sdk} {platform.machine()} {read_last_release()} {arguments.exhaustive}")
+    release = f"{read_version()} {sdk} {platform.machine()} {read_last_release()} {arguments.exhaustive}"
+    results = Results(Path("artifacts/release-check"), checks, release)
     chosen = [check for check in checks if check.name in arguments.names or not arguments.names]
     due = choose_due(chosen, checks, results, arguments.again)
     if arguments.list:

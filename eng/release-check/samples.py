@@ -1,5 +1,6 @@
 """Chooses the part of each long check that a release runs."""
 
+import random
 import re
 import subprocess
 from pathlib import Path
@@ -29,9 +30,18 @@ def read_last_release() -> str:
     return str(re.findall(r"^release=(\w+)", Path("eng/last-release.sh").read_text(), re.M)[0])
 
 
+def read_version() -> str:
+    return str(re.findall(r"<Version>(.+)</Version>", Path("Directory.Build.props").read_text())[0])
+
+
+def draw_seed() -> int:
+    """Depends on the version alone, so a check that is repeated after a fix meets the same inputs."""
+    return random.Random(read_version()).getrandbits(28)
+
+
 def list_load_seeds() -> list[str]:
-    """The new ones come from the hash of src, as in CommitSeed. Seeds above 1000 draw other kinds of load."""
-    first = 1 + int(git("rev-parse", "HEAD:src")[0][:7], 16) % (1000 - NEW_LOAD_SEEDS)
+    """Seeds above 1000 draw other kinds of load."""
+    first = 1 + draw_seed() % (1000 - NEW_LOAD_SEEDS)
     return [FAILED_LOAD_SEEDS, f"{first}-{first + NEW_LOAD_SEEDS - 1}"]
 
 

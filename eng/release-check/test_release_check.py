@@ -15,6 +15,7 @@ from results import Results
 from samples import git
 from schedule import Schedule
 
+AUTHOR = ("-c", "user.name=test", "-c", "user.email=test@example.com")
 BUILD = Check("build", Need.SET_UP, ("cp src/a out/program",), outputs=("out/program",))
 ONE = Check("one", Need.TIME, ("true",), ("tests/one/",))
 TWO = Check("two", Need.MACHINE, ("true",), ("tests/two/", "docs/"))
@@ -33,30 +34,43 @@ class ReleaseCheckTests(unittest.TestCase):
             write(path, "out\n")
         git("init", "--quiet")
         git("add", ".")
-        git("-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "--quiet", "--message", "test")
+        git(*AUTHOR, "commit", "--quiet", "--message", "test")
 
     def run_checks(self, *checks: Check, limit_seconds: float = 300) -> Results:
-        results = Results(Path("out"), list(checks), settings="")
+        results = Results(Path("out"), list(checks), release="")
         asyncio.run(Schedule(list(checks), results, limit_seconds).run())
         return results
 
-    def list_due(self, *checks: Check, settings: str = "") -> list[str]:
-        return [check.name for check in choose_due(list(checks), list(checks), Results(Path("out"), list(checks), settings), again=False)]
+    def list_due(self, *checks: Check, release: str = "") -> list[str]:
+        return [check.name for check in choose_due(list(checks), list(checks), Results(Path("out"), list(checks), release), again=False)]
 
     def test_a_change_repeats_the_checks_that_name_the_file_or_else_all(self) -> None:
         everything = ["build", "one", "two"]
-        for path, due in (("tests/one/a", ["one"]), ("docs/new", ["two"]), ("src/a", everything), ("new/é", everything)):
+        for path, due in (("tests/one/a", ["one"]), ("docs/new", ["two"]), ("src/README.md", []), ("src/a", everything),
+                          ("new/é", everything)):
             self.run_checks(BUILD, ONE, TWO)
             self.assertEqual([], self.list_due(BUILD, ONE, TWO))
             write(path, "changed")
             self.assertEqual(due, self.list_due(BUILD, ONE, TWO), path)
 
-    def test_a_deleted_file_another_command_and_other_settings_are_changes(self) -> None:
+    def test_a_deleted_file_another_command_and_another_release_are_changes(self) -> None:
         self.run_checks(ONE)
         self.assertEqual(["one"], self.list_due(replace(ONE, commands=("true --all",))))
-        self.assertEqual(["one"], self.list_due(ONE, settings="exhaustive"))
+        self.assertEqual(["one"], self.list_due(ONE, release="another"))
         os.remove("src/a")
         self.assertEqual(["one"], self.list_due(ONE))
+
+    def test_the_pass_of_a_long_check_holds_until_the_version_changes_and_names_its_commit(self) -> None:
+        passing, failing = replace(ONE, is_long=True), replace(TWO, commands=("false",), is_long=True)
+        commit = self.run_checks(BUILD, passing, failing).commit
+        write("src/a", "fixed")
+        git(*AUTHOR, "commit", "--quiet", "--all", "--message", "fix")
+        self.assertEqual(["build", "two"], self.list_due(BUILD, passing, failing))
+        self.assertEqual(["one"], self.list_due(passing, release="another"))
+        results = Results(Path("out"), [passing], release="")
+        result = results.find(passing)
+        self.assertEqual(commit, result and result.commit)
+        self.assertNotEqual(commit, results.commit)
 
     def test_a_program_that_was_overwritten_is_built_again(self) -> None:
         self.run_checks(BUILD, ONE)

@@ -9,10 +9,16 @@ namespace Netcd.TestKit;
 public static class CommitSeed
 {
     /// <summary>From the hash of the commit's <c>src</c>, so the fix of a test meets the same inputs. It is 1 without git.</summary>
+    /// <remarks>The release check sets <c>NETCD_COMMIT_SEED</c> instead, to one value for all commits of a version.</remarks>
     public static int Value { get; } = LongRun.IsOn ? Random.Shared.Next() : Read();
 
     private static int Read()
     {
+        if (int.TryParse(Environment.GetEnvironmentVariable("NETCD_COMMIT_SEED"), CultureInfo.InvariantCulture, out var given))
+        {
+            return given;
+        }
+
         try
         {
             string[] arguments = ["-C", ServerProgram.InRepository(""), "rev-parse", "HEAD:src"];

@@ -35,6 +35,12 @@ public sealed partial class V3PermissionMatrixTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Release")]
+    public async Task A_release_is_compared_with_an_etcd_that_has_all_permission_checks() => Assert.True(
+        await ServerProgram.IsEtcd35StrictAsync(),
+        "The tests compare no denials with this etcd. Put etcd, etcdctl and etcdutl 3.5.30 or a later 3.5 into artifacts/etcd-3.5.");
+
+    [Fact]
     public async Task A_token_is_accepted_after_Bearer_and_in_each_part_of_a_WebSocket_handshake()
     {
         using var server = await StartAsync(V3Caller.Netcd);

@@ -24,6 +24,13 @@ compile() {
     DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=10000000 "$@"
 }
 
+# From the root, dotnet format would follow the links in artifacts.
+check_format() {
+    for folder in src tests bench samples; do
+        nice dotnet format whitespace "$folder" --folder --verify-no-changes || return 1
+    done
+}
+
 run_tests() { # niceness, options of dotnet test
     niceness=$1
     shift
@@ -63,9 +70,7 @@ else
     calculating=$!
     env --default-signal=INT eng/debian-root.sh &
     root=$!
-    # The build has checked the format of the projects' files. From the root, dotnet format would follow the links in artifacts.
-    { nice dotnet format whitespace bench --folder --verify-no-changes &&
-        nice dotnet format whitespace samples --folder --verify-no-changes && nice eng/lint.sh; } &
+    { check_format && nice eng/lint.sh; } &
     linting=$!
     compile env DPKG_DEB_COMPRESSOR_TYPE=none NETCD_GZIP_LEVEL=1 NETCD_REUSE_NATIVE=1 \
         eng/package.sh --without-nuget --without-etcd "$target" || { wait; exit 1; }

@@ -10,10 +10,18 @@ on:
   workflow_dispatch:
 permissions:
   contents: read
+concurrency:
+  group: ${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
 jobs:
   unit:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [ubuntu-24.04, windows-2025, macos-15]
+    runs-on: ${{ matrix.system }}
+    continue-on-error: ${{ matrix.system != 'ubuntu-24.04' }} # The tests have run only on Linux.
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
         with:
@@ -22,20 +30,6 @@ jobs:
         with:
           global-json-file: global.json
       - run: dotnet test
-
-  integration:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    container:
-      image: buildpack-deps:bookworm
-      options: --init
-    steps:
-      - uses: actions/checkout@v4
-        with:
-          persist-credentials: false
-      - uses: ./.github/actions/set-up
-      - run: useradd --create-home tester && chown -R tester .
-      - run: setpriv --reuid tester --regid tester --init-groups env HOME=/home/tester dotnet test -p:Tier=Integration
 
   system:
     runs-on: ubuntu-24.04
@@ -49,15 +43,12 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/set-up
-      - run: dotnet build -p:FailOnAdvisories=true
-      - run: dotnet format whitespace bench --folder --verify-no-changes && dotnet format whitespace samples --folder --verify-no-changes
-      - run: eng/lint.sh
-      - run: eng/debian-root.sh && eng/package.sh --without-nuget --without-etcd linux-x64
-      - run: dotnet test --no-build -p:Tier=System -maxcpucount:1
-      - name: The integration tier against the native files
-        run: |
-          export NETCD_PROGRAM="$PWD/artifacts/native/linux-x64/netcd" NETCDCTL_PROGRAM="$PWD/artifacts/native/linux-x64/netcdctl"
-          dotnet test --no-build -p:Tier=Integration
+      - run: eng/test.sh
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-results
+          path: artifacts/test-results
 
   release-check:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
@@ -67,7 +58,7 @@ jobs:
       fail-fast: false
       matrix:
         checks: # Together they take longer than a job may.
-          - packages random disasters recover soak chaos backup large-backup alerts
+          - packages random disasters simulator recover soak chaos backup large-backup alerts
           - replace upgrade last-release capacity load-search operator-search client-runtimes etcd-e2e old-linux wine
           - kubernetes kubernetes-soak node compose burst tenants full undo
     container:
@@ -90,7 +81,7 @@ jobs:
 
   release:
     if: github.ref_type == 'tag'
-    needs: [unit, integration, system]
+    needs: [unit, system]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     container:

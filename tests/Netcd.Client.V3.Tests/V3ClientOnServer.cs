@@ -4,6 +4,7 @@ using Netcd.TestKit.Time;
 namespace Netcd.Client.V3.Tests;
 
 /// <summary>The base of the contracts that share a server. Each test has its own key prefix and a deadline.</summary>
+[Trait("Tier", "Integration")]
 public abstract class V3ClientOnServer(SharedV3Server server) : IDisposable
 {
     private readonly CancellationTokenSource _deadline = new(4 * Poll.Deadline);

@@ -6,6 +6,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Client.V3.Tests;
 
 /// <summary>The client's guarantees in a cluster of three whose members are killed.</summary>
+[Trait("Tier", "Integration")]
 public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime, IDisposable
 {
     private const int Writers = 3;

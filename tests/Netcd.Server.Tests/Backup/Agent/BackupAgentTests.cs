@@ -1,3 +1,4 @@
+using System.Globalization;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Requests;
@@ -147,6 +148,60 @@ public sealed class BackupAgentTests : IDisposable
         await agent.StopAsync(kills: false);
 
         Assert.Equal([1, 1], _world.AssertExact());
+    }
+
+    [Fact]
+    public async Task A_restart_does_not_trust_the_few_equal_writes_after_the_compaction_in_its_base()
+    {
+        Etcd.Put("key", "lost");
+        Etcd.Put("heartbeat", "");
+        Etcd.Compact(revision: 2);
+        await (await _world.StartAndCatchUpAsync()).StopAsync(kills: false);
+
+        Etcd.Restore(revision: 1);
+        Etcd.RaftIndex += 1000;
+        Etcd.Put("key", "other");
+        Etcd.Put("heartbeat", "");
+        await (await _world.StartAndCatchUpAsync()).StopAsync(kills: false);
+
+        Assert.Equal([1, 1], _world.AssertExact());
+    }
+
+    [Theory]
+    [InlineData("other")] // It was created at a revision at which the backup has another change.
+    [InlineData("key")] // Its version is too low.
+    public async Task A_later_update_shows_a_restore_although_all_older_changes_are_compacted(string updated)
+    {
+        Etcd.Put("key", "first");
+        Etcd.Put("key", "lost");
+        await (await _world.StartAndCatchUpAsync()).StopAsync(kills: false);
+
+        Etcd.Restore(revision: 2);
+        Etcd.RaftIndex += 1000;
+        Etcd.Put("other", "1");
+        Etcd.Write(("key", updated == "key" ? "2" : null, 0), ("other", updated == "other" ? "2" : null, 0));
+        Etcd.Compact(Etcd.History.Revision);
+        await (await _world.StartAndCatchUpAsync()).StopAsync(kills: false);
+
+        Assert.Equal([1, 1], _world.AssertExact());
+    }
+
+    [Fact]
+    public async Task A_watch_that_cannot_repeat_a_compacted_deletion_gives_way_to_a_snapshot()
+    {
+        _world.Options = _world.Options with { OverlapRevisions = 1 }; // As after a deletion of more than 10,000 keys.
+        var agent = await _world.StartAndCatchUpAsync();
+        WriteMany(3);
+        Etcd.Delete(static _ => true);
+        await _world.CatchUpAsync(agent);
+
+        Etcd.Compact(Etcd.History.Revision);
+        Etcd.BreakConnections();
+        await _world.PassAsync(seconds: 45);
+        Assert.Null(agent.Status.Problem);
+        await agent.StopAsync(kills: false);
+
+        Assert.Equal([1], _world.AssertExact());
     }
 
     [Fact]
@@ -404,6 +459,24 @@ public sealed class BackupAgentTests : IDisposable
         Assert.Equal([1], _world.AssertExact());
     }
 
+    [Theory]
+    [InlineData(0, 1)] // The watch repeats the lost revisions.
+    [InlineData(3, 2)] // No restore gets past the hole, so a new chain begins.
+    public async Task The_newest_point_can_be_restored_again_after_the_loss_of_a_segment(int laterWrites, int chains)
+    {
+        var agent = await _world.StartAndCatchUpAsync();
+        WriteMany(3);
+        await _world.CatchUpAsync(agent);
+        _world.Objects.Remove(_world.Objects.Keys.Last(static name => name.StartsWith("log/", StringComparison.Ordinal)));
+        WriteMany(laterWrites);
+        await _world.PassAsync(seconds: 70);
+
+        Assert.True(_world.Log.Has("was deleted"), _world.Log.All);
+        Assert.Equal((null, chains), (agent.Status.Problem, Assert.Single(_world.ReadTimelines()).Count));
+        Assert.Equal(Etcd.History.Describe(Etcd.History.Revision), _world.Restore(new PointInTime(), AgentWorld.Describe));
+        await agent.StopAsync(kills: false);
+    }
+
     [Fact]
     public async Task A_chain_with_a_damaged_base_is_not_continued()
     {
@@ -462,6 +535,26 @@ public sealed class BackupAgentTests : IDisposable
             await _world.PassAsync(seconds: 5);
             return time;
         }
+    }
+
+    [Fact]
+    public async Task The_two_times_that_a_refusal_names_restore_what_etcd_had_then()
+    {
+        await (await _world.StartAndCatchUpAsync()).StopAsync(kills: false);
+        await _world.PassAsync(seconds: 5);
+        WriteMany(30);
+        var missed = _world.Clock.GetUtcNow();
+        await _world.PassAsync(seconds: 15);
+        Etcd.RevisionsPerResponse = 4;
+        var agent = await _world.StartAndCatchUpAsync();
+        WriteMany(1);
+        await agent.StopAsync(kills: false);
+
+        var words = Assert.Throws<ArchiveException>(() => RevisionAt(missed)).Message.Split("between ")[1].Split(' ');
+        var times = new[] { words[0], words[2] }.Select(static text => DateTimeOffset.Parse(text, CultureInfo.InvariantCulture));
+        Assert.Equal([1, 31], times.Select(RevisionAt));
+
+        long RevisionAt(DateTimeOffset time) => _world.Restore(new PointInTime { Time = time }, static store => store.CurrentRevision);
     }
 
     [Theory]

@@ -58,6 +58,9 @@ internal sealed class FakeEtcd
     /// <summary>The number of events beyond which a response is too large.</summary>
     public int EventsMax { get; set; } = int.MaxValue;
 
+    /// <summary>The most revisions in one response of a watch.</summary>
+    public int RevisionsPerResponse { get; set; } = int.MaxValue;
+
     /// <summary>A database that it sends as its snapshot.</summary>
     public byte[]? RecordedDatabase { get; set; }
 
@@ -206,7 +209,8 @@ internal sealed class FakeEtcd
                     new ProtoWriter(message).Varint(field: 5, (ulong)etcd.Compacted);
                 }
 
-                for (; revision >= etcd.Compacted && revision <= etcd.History.Revision; revision++)
+                var last = Math.Min(etcd.History.Revision, revision + etcd.RevisionsPerResponse - 1);
+                for (; revision >= etcd.Compacted && revision <= last; revision++)
                 {
                     WriteEvents(message, etcd.History.ChangesAt(revision));
                 }

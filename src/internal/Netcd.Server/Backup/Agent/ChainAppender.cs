@@ -79,10 +79,10 @@ internal sealed class ChainAppender : IAsyncDisposable
     {
         Invariant.Holds(Replica.Last.Entry.Index == Chain.Head.Last.Id.Index);
         await RunJobsAsync(mayStartBase: true);
-        if (_check.IsDue && Chain.Base is var (name, _))
+        if (_check.IsDue && Chain.Base is var (name, manifest))
         {
             _check.Set(CheckInterval);
-            await _agent.Threads.Run(() => Check(name));
+            await _agent.Threads.Run(() => Check(name, manifest));
         }
     }
 
@@ -128,24 +128,37 @@ internal sealed class ChainAppender : IAsyncDisposable
         _upkeep.StartJob(mayStartBase, mayDelete: !_turn.IsLost);
     }
 
-    private void Check(BaseName newest)
+    private void Check(BaseName newest, BaseManifest manifest)
     {
-        var isDeleted = false;
+        string? deleted = null;
         try
         {
             var noted = new LeftTimelines(_agent.Archive).ListNoted(Chain.Name.TimelineId);
             _agent.Progress.UpdateArchive(status => status with { LeftBehind = noted });
-            isDeleted = !_agent.Archive.ListAllBases().Any(name => name.Chain == newest.Chain && name.Index >= newest.Index);
+            deleted = !_agent.Archive.ListAllBases().Any(name => name.Chain == newest.Chain && name.Index >= newest.Index)
+                ? $"base {newest.ManifestName}"
+                : FindMissingSegment(after: manifest.Head.Segments) is { } number ? $"segment {number} of chain {Chain.Name}"
+                : null;
         }
         catch (IOException)
         {
             // The next upload, or the check of the turn, reports an object store that fails.
         }
 
-        if (isDeleted)
+        if (deleted is not null)
         {
             _agent.Progress.OnDisproved();
-            throw new ArchiveException($"the backup's base {newest.ManifestName} was deleted.");
+            throw new ArchiveException($"the backup's {deleted} was deleted.");
         }
+    }
+
+    /// <summary>Storage that goes back in time loses the newest segments. It looks only at as many as two listings return.</summary>
+    private long? FindMissingSegment(long after)
+    {
+        var count = (int)Math.Clamp(Chain.Head.Segments - after, 0, LogSegmentName.PerFolder);
+        var numbers = Enumerable.Range(0, count).Select(back => Chain.Head.Segments - back).ToList();
+        var stored = numbers.Select(number => LogSegmentName.FolderOf(Chain.Name, number)).Distinct()
+            .SelectMany(folder => _agent.Archive.ListSegments(folder, after: "")).Select(static name => name.Number);
+        return numbers.Except(stored).Cast<long?>().Min();
     }
 }

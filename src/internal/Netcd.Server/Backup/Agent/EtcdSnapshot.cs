@@ -86,8 +86,14 @@ internal sealed class EtcdSnapshot : IDisposable
         ReadKeys((at, stored) =>
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (difference is not null || at.Main > revision || KeyValueFields.Read(stored).Key is not [_, ..] key)
+            if (difference is not null || KeyValueFields.Read(stored) is not { Key: [_, ..] key } fields)
             {
+                return;
+            }
+
+            if (at.Main > revision)
+            {
+                difference = IsLaterVersion(fields) ? null : $"etcd has another change of a key that it updates at revision {at.Main}";
                 return;
             }
 
@@ -114,6 +120,11 @@ internal sealed class EtcdSnapshot : IDisposable
             : CompactedRevision <= revision && sameCount != ownCount ? $"etcd lacks {ownCount - sameCount} keys at revision {revision}"
             : outdated.Count > 0 ? $"etcd lacks the last change of {outdated.Count} keys at revision {revision}"
             : null);
+
+        // A later update says when its key was created, even if a compaction has removed that change.
+        bool IsLaterVersion(KeyValueFields later) => later.CreateRevision is 0 || later.CreateRevision > revision
+            || (Read(new RangeRequest(KeyRange.Of(later.Key.ToArray()))).Keys is [var own] && own.ReadFields() is var earlier
+                && earlier.CreateRevision == later.CreateRevision && earlier.Version < later.Version);
 
         V3Result.Found Read(RangeRequest request) => (V3Result.Found)store.Range(request with { Revision = revision });
     }

@@ -95,8 +95,9 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         }
 
         // Older etcds drop the deletions of the compacted revision itself. An empty store is the start of every history.
-        var start = Math.Max(replica.FindOverlap(), _compactedRevision + 1);
-        if (_compactedRevision > 1 && start == _compactedRevision + 1 && replica.Revision - start + 1 < agent.Options.OverlapRevisions / 4)
+        var compacted = Math.Max(_compactedRevision, replica.Store.CompactedRevision);
+        var start = Math.Max(replica.FindOverlap(), compacted + 1);
+        if (compacted > 1 && start == compacted + 1 && replica.Revision - start + 1 < agent.Options.OverlapRevisions / 4)
         {
             return null; // A few equal writes, such as heartbeats, may follow a difference that etcd has compacted.
         }

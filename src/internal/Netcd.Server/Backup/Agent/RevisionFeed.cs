@@ -23,6 +23,7 @@ internal sealed class RevisionFeed : IAsyncDisposable
     private readonly AgentContext _agent;
     private readonly CancellationTokenSource _end;
     private readonly Dictionary<long, long> _knownTtls = [];
+    private readonly long _revisionAtStart;
     private Batch _batch = new();
     private EtcdHeader _header;
     private long _revision;
@@ -37,6 +38,7 @@ internal sealed class RevisionFeed : IAsyncDisposable
     public RevisionFeed(IEtcdConnection etcd, EtcdHeader header, long revision, AgentContext agent, CancellationToken cancellationToken)
     {
         (_etcd, _header, _revision, _agent) = (etcd, header, revision, agent);
+        _revisionAtStart = header.Revision;
         _heardAt = agent.Time.GetTimestamp();
         _end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Queue = new ArrivalQueue(agent.Folder);
@@ -147,7 +149,11 @@ internal sealed class RevisionFeed : IAsyncDisposable
         }
         else if (behind > 2 * _agent.Options.WatchedRevisionsMax || _agent.Time.GetElapsedTime(_heardAt) > SilenceMax)
         {
-            throw new EtcdException($"the watch at {_etcd.Endpoint} is {behind} revisions behind");
+            // Older etcds drop the deletions of the revision that they have compacted, so a new watch would be silent too.
+            throw new EtcdException($"the watch at {_etcd.Endpoint} is {behind} revisions behind")
+            {
+                NeedsSnapshot = behind == 1 && confirmation.Revision == _revisionAtStart,
+            };
         }
     }
 

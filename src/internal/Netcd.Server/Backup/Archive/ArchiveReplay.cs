@@ -156,7 +156,7 @@ public sealed class ArchiveReplay : IDisposable
     /// <summary>
     /// Applies the next write, unless the stores have reached the point in time. Returns false then, and at the end of the span.
     /// </summary>
-    /// <exception cref="ArchiveException">The next write may have been made before or after that time.</exception>
+    /// <exception cref="ArchiveException">The next write may have been made before or after that time. The replay has ended.</exception>
     public bool MoveNext(PointInTime until)
     {
         if (V3Store.CurrentRevision >= until.Revision || V2Store.CurrentIndex >= until.V2Index || FindNext(until) is not { } stored)
@@ -235,10 +235,32 @@ public sealed class ArchiveReplay : IDisposable
             var cause = _span.Clocks.Doubts(next.Entry.Index)
                 ? "were timed by a clock that may be wrong"
                 : "were uploaded by a member that applied them late, as after a restart";
+            var end = SkipLateWrites(next.Point);
             throw new ArchiveException(
-                $"The backup cannot tell which writes came before {until}: those between {known.TimeText} and {next.Point.TimeText} "
+                $"The backup cannot tell which writes came before {until}: those between {known.TimeText} and {end.TimeText} "
                     + $"{cause}. Give one of these two times, or --revision or --v2-index; \"netcdctl archive changes\" lists the writes.");
         }
+    }
+
+    /// <summary>Returns the last of the writes that have arrived late together. The replay cannot continue afterwards.</summary>
+    /// <remarks>They arrive in parts. At the time of an earlier part, the cluster may have had the later parts for long.</remarks>
+    private ArchivePoint SkipLateWrites(ArchivePoint first)
+    {
+        var end = first;
+        try
+        {
+            for (; FindNext() is { } stored && _span.Clocks.Correct(stored) is var late
+                && late.EarliestMs < end.TimeMs - ClockRun.ToleranceMs; _position++)
+            {
+                end = late.Point;
+            }
+        }
+        catch (ArchiveException)
+        {
+            // No later point can be restored.
+        }
+
+        return end;
     }
 
     /// <summary>The point in time before a damaged segment does not need it.</summary>

@@ -1,9 +1,11 @@
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
+using Netcd.Server.Admission;
 using Netcd.Server.Cluster;
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.Server.Time;
 using Netcd.TestKit.Files;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -129,6 +131,35 @@ public sealed class LostProposalTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => put);
         Assert.Equal(0UL, await run.CountWritesAsync());
         Assert.True(await transfer);
+    }
+
+    [Theory]
+    [InlineData(500, 1UL)]
+    [InlineData(1500, 0UL)] // It may have missed that its caller has left.
+    public async Task A_member_proposes_a_write_again_only_after_a_short_pause(int pauseMs, ulong writes)
+    {
+        await using var run = await Run.StartAsync(static options => options with { DetectsPauses = true });
+        var put = await run.DropProposalAsync(CancellationToken.None);
+        run.Cluster.Clock.Jump(TimeSpan.FromMilliseconds(pauseMs));
+
+        Assert.True(await run.Cluster.TickUntilDoneAsync(run.Leader.TransferLeadershipAsync(run.Follower.Id)));
+        await run.Cluster.TickAsync(3);
+
+        Assert.True(put.IsCompleted);
+        Assert.Equal((writes, writes == 0), (await run.CountWritesAsync(), await put is ProposalResult.Failed));
+    }
+
+    [Theory]
+    [InlineData(true, 0UL)]
+    [InlineData(false, 1UL)] // Such as the cleanup of a lock.
+    public async Task A_write_past_its_deadline_is_proposed_again_only_if_it_outlives_its_caller(bool endsWithCaller, ulong writes)
+    {
+        await using var run = await Run.StartAsync();
+        using var caller = new CancellationTokenSource();
+        var put = await run.DropProposalAsync(endsWithCaller ? caller.Token : default, new Requester { Request = new LateRequest() });
+        run.IsolateLeader();
+
+        Assert.Equal((writes, writes == 0), (await run.CountWritesAsync(), await put is ProposalResult.Failed));
     }
 
     [Fact]
@@ -269,8 +300,17 @@ public sealed class LostProposalTests
         Assert.Equal(ProposalResult.TimedOutByLeaderFailure, await put);
     }
 
-    private static Task<ProposalResult> Put(Member member, string value, CancellationToken cancellationToken) =>
-        member.Proposals.ProposeAsync(RunningMember.Put("/k", value), cancellationToken).AsTask();
+    private static Task<ProposalResult> Put(Member member, string value, CancellationToken cancellationToken, Requester from = default) =>
+        member.Proposals.ProposeAsync(RunningMember.Put("/k", value), from, completeInline: false, cancellationToken).AsTask();
+
+    private sealed class LateRequest : TimedRequest
+    {
+        public override bool IsKeyRequest => true;
+
+        public override bool IsPastDeadline => true;
+
+        public override RequestSummary Summarize() => new("PUT", "/k", "size:3");
+    }
 
     private sealed class Run(RunningCluster cluster, Member leader) : IAsyncDisposable
     {
@@ -309,14 +349,14 @@ public sealed class LostProposalTests
         public Member Other(Member member) => cluster.Members.First(other => other != leader && other != member);
 
         /// <summary>Writes at the follower, and drops the proposal on its way to the leader.</summary>
-        public async Task<Task<ProposalResult>> DropProposalAsync(CancellationToken cancellationToken)
+        public async Task<Task<ProposalResult>> DropProposalAsync(CancellationToken cancellationToken, Requester from = default)
         {
             cluster.Network.ShouldDrop = message =>
             {
                 Lost = message.Type == MessageType.Propose ? message : Lost;
                 return message.Type == MessageType.Propose;
             };
-            var put = Put(Follower, "new", cancellationToken);
+            var put = Put(Follower, "new", cancellationToken, from);
             await cluster.SettleAsync();
             cluster.Network.ShouldDrop = static _ => false;
             Assert.NotEmpty(Lost.Entries);

@@ -53,6 +53,8 @@ internal sealed class V3Call(V3Method method, CallMetadata origin, ICallTranspor
 
     public override bool IsKeyRequest => method.IsKeyRequest;
 
+    public override bool IsPastDeadline => origin.IsPastDeadline;
+
     /// <summary>The client to which the call counts. <see cref="CallAdmission"/> sets it.</summary>
     public Requester Requester { get; set; }
 

@@ -47,13 +47,7 @@ internal sealed class InFlightProposals(
     public bool IsAwaited(ulong requestId) => pending.IsAwaited(requestId);
 
     /// <summary>Call it when a snapshot replaces the state. The snapshot may contain any proposal that is not yet proven lost.</summary>
-    public void OnSnapshot()
-    {
-        foreach (var sent in _sent)
-        {
-            pending.ForbidRepeat(sent.RequestId);
-        }
-    }
+    public void OnSnapshot() => ForbidRepeat(_sent.Select(static sent => sent.RequestId));
 
     /// <summary>Sorts out the proposals of terms that have ended. Call it between two batches of entries.</summary>
     public void Observe()
@@ -105,6 +99,10 @@ internal sealed class InFlightProposals(
                 Add(requestId);
                 count++;
             }
+            else
+            {
+                pending.Complete(requestId, ProposalResult.TimedOutByLeaderFailure);
+            }
         }
 
         _lost.Clear();
@@ -117,10 +115,25 @@ internal sealed class InFlightProposals(
     /// <summary>Counts one tick of the clock.</summary>
     public void Tick()
     {
-        _wasPaused = time.GetElapsedTime(_tickedAt) > options.TickGapMax;
+        var gap = time.GetElapsedTime(_tickedAt);
+        _wasPaused = gap > options.TickGapMax;
         _tickedAt = time.GetTimestamp();
+        if (_wasPaused && gap > options.ElectionTimeout)
+        {
+            // A paused machine misses the resets of the callers that leave, and TCP repeats those only seconds later.
+            ForbidRepeat(_sent.Select(static sent => sent.RequestId).Concat(_lost));
+        }
+
         DropAnswered();
         FailThoseOfExitedLeaders();
+    }
+
+    private void ForbidRepeat(IEnumerable<ulong> requestIds)
+    {
+        foreach (var requestId in requestIds)
+        {
+            pending.ForbidRepeat(requestId);
+        }
     }
 
     private void DropAnswered()

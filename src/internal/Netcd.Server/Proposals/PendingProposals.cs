@@ -95,11 +95,11 @@ internal sealed class PendingProposals : IDisposable
 
     /// <summary>Returns the data of a proposal whose caller still waits, unless it must not be proposed again.</summary>
     public ReadOnlyMemory<byte>? FindRepeatable(ulong requestId) =>
-        _waiters.TryGetValue(requestId, out var waiter) && waiter.Repeatable is { CallerLeft.IsCancellationRequested: false } write
+        _waiters.TryGetValue(requestId, out var waiter) && waiter.Repeatable is { } write && !write.HasCallerLeft(waiter.Request)
             ? write.Data
             : (ReadOnlyMemory<byte>?)null;
 
-    /// <summary>Records that a proposal may be in the committed log, although its waiter has no result.</summary>
+    /// <summary>Records that a proposal may be committed although its waiter has no result, or that its caller may have left.</summary>
     public void ForbidRepeat(ulong requestId)
     {
         if (_waiters.TryGetValue(requestId, out var waiter))

@@ -26,6 +26,9 @@ public abstract class TimedRequest
     /// <summary>Whether it reads or writes keys or leases. Other calls, such as a login, take long by design.</summary>
     public abstract bool IsKeyRequest { get; }
 
+    /// <summary>Whether the client's own deadline has passed, so that it has left, even if its connection does not show that.</summary>
+    public virtual bool IsPastDeadline => false;
+
     /// <summary>The request ID in its last proposal, or 0.</summary>
     public ulong EntryId { get; private set; }
 

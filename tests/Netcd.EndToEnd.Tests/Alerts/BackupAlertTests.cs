@@ -48,7 +48,12 @@ public sealed class BackupAlertTests(ITestOutputHelper output) : AlertDrill(outp
         await site.EtcdctlAsync("compaction", "3");
         site.Start("--snapshot-interval=5s");
         await site.CatchUpAsync();
-        await site.EtcdctlAsync("put", "newer", "value");
+        for (var i = 0; i < 300; i++) // With fewer to repeat, the next connection would take the difference for a restore.
+        {
+            await etcd.Members[0].PutV3Async("newer", "value");
+        }
+
+        await site.CatchUpAsync();
         (AgentPort, Variables["AGENT"]) = (site.Port, $"http://127.0.0.1:{site.Port}");
         await StartAsync();
 

@@ -24,6 +24,17 @@ public sealed class ProgressLineTests : IDisposable
     }
 
     [Fact]
+    public void A_known_number_of_keys_has_a_bar_from_its_start()
+    {
+        using var step = Line.Begin("writing", ProgressUnit.Keys, total: 300);
+        Assert.Equal("", _screen.After(seconds: 1));
+
+        step.Add(amount: 100);
+
+        Assert.Equal($"[100 of 300 [{"##########",-30}] 100/s, 2s left]", _screen.Take());
+    }
+
+    [Fact]
     public void Without_a_terminal_there_is_neither_a_line_nor_a_timer()
     {
         using var piped = new ProgressScreen(isTerminal: false);

@@ -24,7 +24,7 @@ internal sealed class ProgressScreen : IDisposable
     public string Take()
     {
         var text = _screen.ToString()
-            .Replace("\r\u001b[K\u001b[?7l", "[", StringComparison.Ordinal)
+            .Replace("\r\u001b[K\u001b[?7l\r", "[", StringComparison.Ordinal)
             .Replace("\u001b[?7h\r", "]", StringComparison.Ordinal)
             .Replace("\r\u001b[K", "~", StringComparison.Ordinal);
         _screen.GetStringBuilder().Clear();

@@ -122,6 +122,19 @@ public sealed class TerminalTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Progress_is_shown_only_on_a_terminal()
+    {
+        var file = _directory.Child("many.json");
+        await File.WriteAllTextAsync(file, $"{{{string.Join(',', Enumerable.Range(0, 200).Select(number => $"\"k{number}\":\"v\""))}}}");
+
+        var (_, screen) = await PseudoTerminal.RunAsync($"{Ctl} import {file} /many");
+        var piped = await Netcdctl.RunAtAsync(Url, "import", "--delete", file, "/again");
+
+        Assert.Contains("\r100 of 200", screen, StringComparison.Ordinal);
+        Assert.Equal("200 changes were made to /again; 200 keys are as in the file.\n", piped.Errors);
+    }
+
+    [Fact]
     public async Task Progress_fits_a_narrow_terminal_and_Ctrl_C_erases_it()
     {
         // It waits for as long as the member holds the directory.

@@ -14,7 +14,7 @@ internal sealed class ProgressLine(Terminal console, TextWriter errors) : IDispo
     private const string WrapOff = "\u001b[?7l";
     private const string WrapOn = "\u001b[?7h";
 
-    /// <summary>Work that ends sooner shows nothing.</summary>
+    /// <summary>Work that ends sooner shows nothing, unless it has a bar.</summary>
     private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan DrawInterval = TimeSpan.FromMilliseconds(500);
@@ -49,11 +49,12 @@ internal sealed class ProgressLine(Terminal console, TextWriter errors) : IDispo
         return step;
     }
 
-    /// <summary>Begins a step that counts its work. The total is null if it is unknown.</summary>
+    /// <summary>Begins a step that counts its work. The total is null if it is unknown. A known number of keys gets a bar.</summary>
     public ProgressStep Begin(string activity, ProgressUnit unit, long? total)
     {
         var step = Begin(activity);
         step.Meter = new ProgressMeter(unit, console.Clock) { Total = total };
+        step.HasBar = unit == ProgressUnit.Keys && total is not null;
         return step;
     }
 
@@ -88,6 +89,16 @@ internal sealed class ProgressLine(Terminal console, TextWriter errors) : IDispo
         Stop();
         _timer?.Dispose();
         Array.ForEach(_signals ?? [], static signal => signal.Dispose());
+    }
+
+    /// <summary>Draws a step without waiting for the timer.</summary>
+    internal void DrawNow(ProgressStep step, long done)
+    {
+        using var scope = _gate.EnterScope();
+        if (_current == step && !_isMidLine && !_isStopped)
+        {
+            Show(ProgressText.Format(step.Read() with { Done = done }, console.MeasureErrorColumns()));
+        }
     }
 
     internal void End(ProgressStep step)
@@ -146,7 +157,7 @@ internal sealed class ProgressLine(Terminal console, TextWriter errors) : IDispo
         _unflushed.Clear();
 
         // The cursor rests at the left, so that the echo of Ctrl-C cannot wrap.
-        errors.Write($"{EraseLine}{WrapOff}{text}{WrapOn}\r");
+        errors.Write($"{EraseLine}{WrapOff}\r{text}{WrapOn}\r");
         errors.Flush();
         _isShown = true;
     }

@@ -28,9 +28,10 @@ internal sealed class ProgressMeter(ProgressUnit unit, TimeProvider clock)
         set => Volatile.Write(ref _done, value);
     }
 
-    public void Add(long amount) => Interlocked.Add(ref _done, amount);
+    /// <summary>Returns the new sum.</summary>
+    public long Add(long amount) => Interlocked.Add(ref _done, amount);
 
-    /// <summary>Takes a sample, and adds its figures to a reading. Only the line's timer calls it.</summary>
+    /// <summary>Takes a sample, and adds its figures to a reading. Only the line calls it, under its lock.</summary>
     public ProgressReading Read(ProgressReading reading)
     {
         var done = Done;

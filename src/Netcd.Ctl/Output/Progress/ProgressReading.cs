@@ -8,6 +8,9 @@ internal sealed record ProgressReading(string Activity, TimeSpan Elapsed)
     /// <inheritdoc cref="ProgressMeter.Part"/>
     public string? Part { get; init; }
 
+    /// <inheritdoc cref="ProgressStep.HasBar"/>
+    public bool HasBar { get; init; }
+
     /// <summary>Null if nothing is counted.</summary>
     public ProgressUnit? Unit { get; init; }
 

@@ -22,7 +22,17 @@ internal sealed class ProgressStep(ProgressLine line, string activity, TimeProvi
     /// <summary>How often it reads the whole database. Null if that is unknown.</summary>
     public int? Passes { get; set; }
 
-    public void Add(long amount) => _meter?.Add(amount);
+    /// <summary>Whether it is drawn as a bar, and from its start.</summary>
+    public bool HasBar { get; set; }
+
+    public void Add(long amount)
+    {
+        const int KeysPerDraw = 100;
+        if (_meter?.Add(amount) is { } done && HasBar && done / KeysPerDraw > (done - amount) / KeysPerDraw)
+        {
+            line.DrawNow(this, done);
+        }
+    }
 
     public void Set(long done, long total)
     {
@@ -47,10 +57,10 @@ internal sealed class ProgressStep(ProgressLine line, string activity, TimeProvi
     /// <summary>Returns "pass 2 of 3", or less if less is known. The first pass is 1.</summary>
     public string NamePass(int pass) => pass <= Passes ? $"pass {pass} of {Passes}" : $"pass {pass}";
 
-    /// <summary>Only the line's timer calls it.</summary>
+    /// <summary>Only the line calls it, under its lock.</summary>
     public ProgressReading Read()
     {
-        var reading = new ProgressReading(activity, Elapsed);
+        var reading = new ProgressReading(activity, Elapsed) { HasBar = HasBar };
         if (_meter is not { } meter)
         {
             return reading;

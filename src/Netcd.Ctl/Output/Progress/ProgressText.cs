@@ -21,7 +21,9 @@ internal static class ProgressText
             .Select(static letter => letter is >= ' ' and <= '~' ? letter : '?'));
         string[] texts =
         [
-            $"{subject}: {Join(amount, rate, time)}",
+            reading is { HasBar: true, Total: > 0 and var total }
+                ? $"{FormatBar(reading.Done, total)} {Join(rate, time)}"
+                : $"{subject}: {Join(amount, rate, time)}",
             $"{subject}: {Join(amount, time)}",
             Join(amount, rate, time),
             Join(amount, time),
@@ -30,6 +32,12 @@ internal static class ProgressText
         return Array.Find(texts, text => text.Length < columns) ?? "";
 
         static string Join(params string?[] figures) => string.Join(", ", figures.OfType<string>());
+    }
+
+    private static string FormatBar(long done, long total)
+    {
+        const int Width = 30;
+        return $"{done} of {total} [{new string('#', (int)(Width * done / total)),-Width}]";
     }
 
     private static TimeSpan? TimeLeft(ProgressReading reading) =>

@@ -418,11 +418,11 @@ def replace_table(page: str, name: str, text: str) -> str:
     return f"{before}{begin}\n{text}\n\n{end}{after}"
 
 
-def replace_readme_rows(page: str, bench: Bench) -> str:
-    """A row names its source and metric in a comment. It changes only if this run has measured that source."""
+def replace_readme_rows(page: str, table: Table, bench: Bench) -> str:
+    """A row names its source and metric in a comment. It changes with a table that has that source."""
     def replace(row: re.Match[str]) -> str:
         title, comment, source, metric = row.groups()
-        if source not in bench.results:
+        if source not in table.sources:
             return row[0]
         netcd, etcd, ratio = bench.compare(source, metric).format_comparison(round_to_two_digits)
         return format_row([title, netcd, etcd, f"{ratio} {comment}"])
@@ -439,7 +439,7 @@ def measure_pages(name: str, table: Table, bench: Bench, setup: str) -> dict[Pat
     pages = {PAGE: replace_table(page, name, text)}
     if isinstance(table, PeakTable):
         pages[CHART] = table.draw(bench)
-    return pages | {path: replace_readme_rows(path.read_text(encoding="utf-8"), bench) for path in READMES}
+    return pages | {path: replace_readme_rows(path.read_text(encoding="utf-8"), table, bench) for path in READMES}
 
 
 def main() -> int:

@@ -88,6 +88,13 @@ internal sealed record LeaderFault(string Name, Action<BenchServer> Inject)
     {
         var header = ProtoField.Find(leader.Call("Maintenance/Status", []), field: 1).Bytes;
         Thread.Sleep(TimeSpan.FromSeconds(6));
-        leader.Call("Cluster/MemberRemove", ProtoField.Number(field: 1, ProtoField.Find(header, field: 2).Number));
+        try
+        {
+            leader.Call("Cluster/MemberRemove", ProtoField.Number(field: 1, ProtoField.Find(header, field: 2).Number));
+        }
+        catch (InvalidOperationException failure) when (failure.Message.Contains("server stopped", StringComparison.Ordinal))
+        {
+            // A member that has removed itself may stop before it responds.
+        }
     }
 }

@@ -36,9 +36,10 @@ internal sealed class FailoverWorkload() : BenchWorkload("failover")
         Thread.Sleep(TimeBeforeKill);
         var killed = Stopwatch.GetTimestamp();
         leader.Kill();
+        var exited = Stopwatch.GetTimestamp(); // The leader may still have committed a write that was sent before.
         Thread.Sleep(TimeAfterKill);
-        var hasRecovered = SpinWait.SpinUntil(() => writers.Any(writer => writer.HasWrittenSince(killed)), RecoveryTimeout);
-        var first = writers.Min(writer => writer.StopAndFindFirstAfter(killed));
+        var hasRecovered = SpinWait.SpinUntil(() => writers.Any(writer => writer.HasWrittenSince(exited)), RecoveryTimeout);
+        var first = writers.Min(writer => writer.StopAndMeasure(killed, sentAfter: exited));
         var lost = writers.Sum(writer => writer.CountLost());
         return new Measurement(
             [
@@ -67,12 +68,13 @@ internal sealed class FailoverWorkload() : BenchWorkload("failover")
 
         public bool HasWrittenSince(long time) => Volatile.Read(ref _lastAcknowledgedSentAt) > time;
 
-        public TimeSpan StopAndFindFirstAfter(long time)
+        /// <summary>Returns the time from the start to the response of the first successful write that was sent late enough.</summary>
+        public TimeSpan StopAndMeasure(long start, long sentAfter)
         {
             _stopped = true;
             _thread.Join();
-            var first = _acknowledged.Find(write => write.SentAt > time);
-            return first.SentAt > time ? Stopwatch.GetElapsedTime(time, first.AnsweredAt) : TimeSpan.MaxValue;
+            var first = _acknowledged.Find(write => write.SentAt > sentAfter);
+            return first.SentAt > sentAfter ? Stopwatch.GetElapsedTime(start, first.AnsweredAt) : TimeSpan.MaxValue;
         }
 
         public int CountLost()

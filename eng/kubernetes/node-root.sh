@@ -63,6 +63,11 @@ END
 for service in containerd kubelet; do # Threads that spin take the emulated CPUs from the pods.
     printf '[Service]\nEnvironment=GOMAXPROCS=1 GOGC=400\n' | write "/etc/systemd/system/$service.service.d/go.conf"
 done
+# CNI does not sync its results. A pod whose file a reset has emptied never starts again: containerd's issue 8197.
+write /etc/systemd/system/containerd.service.d/cni.conf <<'END'
+[Service]
+ExecStartPre=-find /var/lib/cni/results -type f -empty -print -delete
+END
 write /etc/kubernetes/kubelet.yaml <<'END'
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration

@@ -1,6 +1,7 @@
 """A real node in an emulated machine: Debian's kernel, systemd and containerd, and a kubelet. CoreDNS runs beside the control plane."""
 
 import base64
+import contextlib
 import gzip
 import os
 import shlex
@@ -54,7 +55,7 @@ def can_use_kvm() -> bool:
 
 
 class Node:
-    """Needs network and mount namespaces of its own. Logs the console in console.log, and the commands in shell.log."""
+    """Needs network and mount namespaces of its own. Writes console.log, shell.log with the commands, and journal.log."""
 
     def __init__(self, control_plane: Machine, api: Api, work: Path) -> None:
         self._api, self.work = api, work
@@ -97,7 +98,7 @@ class Node:
                 "local": {"path": folder}, "nodeAffinity": {"required": everywhere}, "claimRef": claim}})
         return folders
 
-    def shell(self, script: str, is_secret: bool = False) -> str:
+    def shell(self, script: str, is_logged: bool = True) -> str:
         """Runs commands in the machine as root, and returns their output."""
         try:
             with socket.create_connection((ADDRESS, 2000), timeout=10) as connection:
@@ -107,13 +108,13 @@ class Node:
         except TimeoutError as late:
             raise ProofError(f"node: commands did not finish:\n{script}") from late
         with (self.work / "shell.log").open("a") as log:
-            log.write("" if is_secret else f"$ {script}\n{output}\n")
-        require(code == "0", f"node: a command failed:\n{'' if is_secret else script}\n{output[-2000:]}")
+            log.write(f"$ {script}\n{output}\n" if is_logged else "")
+        require(code == "0", f"node: a command failed:\n{script if is_logged else ''}\n{output[-2000:]}")
         return output
 
     def put(self, source: Path, target: str) -> None:
         """Copies a small file into the machine."""
-        self.shell(f"echo {base64.b64encode(gzip.compress(source.read_bytes())).decode()} | base64 -d | gunzip >{target}", is_secret=True)
+        self.shell(f"echo {base64.b64encode(gzip.compress(source.read_bytes())).decode()} | base64 -d | gunzip >{target}", is_logged=False)
 
     def follow(self, heading: str) -> None:
         self.shell(f"export ADDRESS={ADDRESS}\n{commands_below(heading)}")
@@ -138,6 +139,8 @@ class Node:
         wait_until("the machine to boot", has_booted)
 
     def stop(self) -> None:
+        with contextlib.suppress(OSError, ProofError):  # The machine may be down.
+            (self.work / "journal.log").write_text(self.shell("journalctl --no-pager", is_logged=False))
         for process in (self._qemu, self._dns):
             process.kill()
             process.wait()

@@ -29,7 +29,7 @@ EOF
         for name in ca server peer healthcheck-client; do kubeadm init phase certs etcd-$name --config member.yaml; done
         kubeadm init phase etcd local --config member.yaml""")
     client = node.work / "client.pem"
-    client.write_text(node.shell(f"cat {PKI}/healthcheck-client.crt {PKI}/healthcheck-client.key", is_secret=True))
+    client.write_text(node.shell(f"cat {PKI}/healthcheck-client.crt {PKI}/healthcheck-client.key", is_logged=False))
     tls = ssl.create_default_context(cadata=node.shell(f"cat {PKI}/ca.crt"))
     tls.load_cert_chain(client)
     pods = Pods(api, "kube-system", node.work.parent / "static")

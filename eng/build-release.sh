@@ -1,28 +1,25 @@
 #!/bin/bash
 # Builds an earlier release from the history, once for all clones, and prints the folder with its native netcd and netcdctl, and its chart.
-#   eng/build-release.sh [--image | --managed] [COMMIT]      default: the release that eng/last-release.sh names
-# --image adds image.tar. With --managed, the programs need .NET, and are built in a fifth of the time.
+#   eng/build-release.sh [--image] [COMMIT]      default: the release that eng/last-release.sh names
+# --image adds image.tar.
 # The folder is ${XDG_CACHE_HOME:-~/.cache}/netcd/releases/COMMIT. Delete it to build again. The 16 that were used last are kept.
 set -eu -o pipefail
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
-with_image='' suffix=''
-kind=(--runtime "linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')")
-case "${1:-}" in
---image) with_image=1 && shift ;;
---managed) suffix=-managed kind=() && shift ;;
-esac
+with_image=''
+[ "${1:-}" != --image ] || { with_image=1 && shift; }
+runtime=linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
 name=${1:-$(sed -n 's/^release=//p' eng/last-release.sh)}
 commit=$(git rev-parse --quiet --verify "$name^{commit}") ||
     { echo "build-release: this clone has no commit '$name'; if it is shallow, run git fetch --unshallow" >&2; exit 2; }
-folder=${XDG_CACHE_HOME:-$HOME/.cache}/netcd/releases/${commit:0:8}$suffix
+folder=${XDG_CACHE_HOME:-$HOME/.cache}/netcd/releases/${commit:0:8}
 work=$folder.work
 
 # Each result gets its name by a rename, so an interrupted build leaves nothing that looks complete.
 build_programs() {
     for project in Netcd Netcd.Ctl; do
-        dotnet publish "src/$project" "${kind[@]}" --configuration Release --output built --verbosity quiet -nodeReuse:false \
+        dotnet publish "src/$project" --runtime "$runtime" --configuration Release --output built --verbosity quiet -nodeReuse:false \
             -p:RunAnalyzers=false 9>&- # The compiler's server would keep the lock.
     done
     rm -f built/*.dbg

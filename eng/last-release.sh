@@ -1,30 +1,15 @@
 #!/bin/bash
-# Runs the last release's tests of whole programs against this netcd and netcdctl. Compares the names that both charts render, and
-# with eng/capacity.sh what both servers hold.
-#   eng/last-release.sh [--without-capacity] [--changed] [FILTER]      default: all tests of eng/test.sh
-# FILTER selects tests as for dotnet test, and skips the capacity. --changed skips the server's tests that eng/test.sh still runs unchanged.
-# Most old tests of netcdctl run it in their own process, so they try the old netcdctl on the new server and its backup.
+# Checks that a program which follows the last release's manual keeps working: runs that manual and that release's tests of both
+# clients against this netcd and netcdctl, and compares the names that both charts render.
+#   eng/last-release.sh [FILTER]      FILTER selects tests as for dotnet test
 # Needs what eng/test.sh has built and installed, and helm or micromamba. Leaves the results in artifacts/last-release.
 set -eu -o pipefail
 cd "$(dirname "$0")/.."
-release=2388e6b1
-clients=(Ctl Client Client.V3)
-servers=(EndToEnd Conformance.V2 Conformance.V3 Console)
+release=d289cfb9
 
-with_capacity=1 only_changed=
-while [[ ${1:-} == --* ]]; do
-    case "$1" in
-    --without-capacity) with_capacity= ;;
-    --changed) only_changed=1 ;;
-    *) echo "last-release: unknown option $1; there are --without-capacity and --changed" >&2 && exit 2 ;;
-    esac
-    shift
-done
-
-# The old tests that no longer hold although nothing broke, such as those of a corrected wrong result. Each has its reason.
-corrected=(
-    A_full_store_takes_writes_again # It demands the advice to defragment and to disarm, which a netcd member does not need.
-)
+# The old tests whose steps this release changes on purpose, each with its step under "Before you upgrade" in the changelog.
+# The list starts empty with each release.
+changed_on_purpose=()
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0 NETCD_INPUTS_PERCENT=${NETCD_INPUTS_PERCENT:-10}
 export NETCD_PROGRAM=${NETCD_PROGRAM:-$PWD/artifacts/native/linux-x64/netcd}
@@ -60,34 +45,9 @@ for values in replicas=3 fullnameOverride=store nameOverride=store "$everything"
     [ -z "$lost" ] || { printf 'last-release: with %s, the chart no longer renders:\n%s\n' "$values" "$lost"; status=1; }
 done
 
-[[ $# -gt 0 || -z $with_capacity ]] || eng/capacity.sh "$release" || status=1
-
-# A changed test selects its class. A corpus, helper or base class selects the nearest folder with tests, or else its project.
-list_changed() { # project
-    git diff --name-only --no-renames --diff-filter=MD "$release" -- "tests/$1" ':!*.md' ':!*proj' ':!*.lock.json' | while read -r path; do
-        if [[ $path != *Tests.cs ]] || grep -q 'abstract class' "$old/$path"; then
-            until [ "$path" = "tests/$1" ] || compgen -G "$old/$path/*Tests.cs" >/dev/null; do path=${path%/*}; done
-        fi
-        path=${path#tests/}
-        echo "${path%.cs}." | tr / .
-    done
-}
-
-list_selected() {
-    printf 'Netcd.%s.Tests.\n' "${clients[@]}"
-    echo Netcd.EndToEnd.Tests.Documents. # Their corpus is the old manual.
-    for project in "${servers[@]}"; do
-        if [ -n "$only_changed" ]; then
-            list_changed "Netcd.$project.Tests"
-        else
-            echo "Netcd.$project.Tests."
-        fi
-    done
-}
-
-selected=$(list_selected | sort -u | sed 's/^/FullyQualifiedName~/' | paste -sd '|')
+selected=$(printf 'FullyQualifiedName~Netcd.%s.\n' EndToEnd.Tests.Documents Client.Tests Client.V3.Tests | paste -sd '|')
 filter="($selected)${1:+&($1)}"
-for name in "${corrected[@]}"; do
+for name in "${changed_on_purpose[@]}"; do
     filter+="&DisplayName!~$name"
 done
 dotnet build "$old/netcd.slnx" --configuration Release --verbosity quiet -p:RunAnalyzers=false

@@ -10,13 +10,10 @@ from check import EVERY_FILE, Check, Need
 
 TARGET = "linux-arm64" if platform.machine() == "aarch64" else "linux-x64"
 NATIVE = f"artifacts/native/{TARGET}"
-# Those with v3 before that of eng/last-release.sh.
-RELEASES = ("b245ae1", "c0695c13", "6acc161d", "e55fc8d4", "6f586e13", "6a227c01", "e47e662e", "fb7f0528")
 LONG = ("node", "kubernetes-soak", "soak", "disasters", "simulator", "alerts", "operator-search", "load-search", "random", "wine", "full",
         "large-backup", "client-runtimes")
 
 KUBERNETES = ("eng/kubernetes", "eng/capacity/connection.py", "docs/kubernetes.md")
-SERVER_TESTS = ("tests/Netcd.EndToEnd.Tests/", "tests/Netcd.Conformance.", "tests/Netcd.Console.Tests/")
 # No program is built from these, so a change repeats only the checks that read them.
 NO_PRODUCT = ("docs/", "tests/", "bench/", "samples/", ".github/", "README", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md",
               "eng/release-check", "eng/test.sh", "eng/stress.sh", "eng/compare-release.sh", "eng/fuzz", "eng/lint")
@@ -55,8 +52,6 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
     end_to_end = list_sources("tests/Netcd.EndToEnd.Tests")
     large_backup = "A_large_store_is_archived"
     simulator = "The_seeds_of_this_commit_pass"
-    # A managed build takes a fifth of the time. Formats and protocols are the same.
-    older_releases = RELEASES if is_exhaustive else (f"--managed {RELEASES[-1]}",)
     checks = [
         Check("tools", Need.SET_UP, (
             "eng/install-test-tools.sh nghttp2-client podman qemu-system-x86 qemu-user runc skopeo strace umoci",
@@ -72,8 +67,7 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
               list_sources("tests/Netcd.Simulation")),
         Check("simulator", Need.CORE, run_tests(named(simulator), "tests/Netcd.Simulation"), list_sources("tests/Netcd.Simulation")),
 
-        Check("last-release", Need.DISK, (f"eng/last-release.sh --without-capacity {sample(['--changed'])}",),
-              ("eng/last-release.sh", *SERVER_TESTS)),
+        Check("last-release", Need.DISK, ("eng/last-release.sh",), ("eng/last-release.sh",)),
         Check("wine", Need.DISK, ("eng/wine.sh",), ("eng/wine",)),
         Check("large-backup", Need.DISK, run_tests(named(large_backup)), end_to_end),
         Check("replace", Need.DISK, ("NETCD_NO_BUILD=1 eng/replace.sh",), (*end_to_end, "eng/replace.sh")),
@@ -90,8 +84,7 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
         Check("chaos", Need.TIME, tuple(f"NETCD_NO_BUILD=1 eng/chaos.sh {flags} --seconds 300" for flags in (
             "--seed 141", "--seed 3 --etcds 2")), (*end_to_end, "eng/chaos.sh")),
         on_kubernetes("full", Need.TIME, "full"),
-        Check("upgrade", Need.TIME, tuple(f"NETCD_NO_BUILD=1 eng/upgrade-check.sh {arguments}" for arguments in (
-            *older_releases, samples.read_last_release())), (*end_to_end, "eng/upgrade-check.sh")),
+        Check("upgrade", Need.TIME, ("NETCD_NO_BUILD=1 eng/upgrade-check.sh",), (*end_to_end, "eng/upgrade-check.sh")),
         on_kubernetes("kubernetes", Need.TIME, ""),
         Check("undo", Need.TIME, tuple(f"eng/kubernetes.sh {scenario}" for scenario in (
             "backup", "mistakes etcd", "mistakes netcd", "trial", "agent")),

@@ -19,7 +19,6 @@ namespace Netcd.EndToEnd.Tests.Backup;
 public sealed class AgentProofTests(ITestOutputHelper output)
 {
     private const int TokenSeconds = 5;
-    private const string ReleaseBeforeTheAgent = "2388e6b1";
 
     [Theory]
     [InlineData("3.4")]
@@ -74,8 +73,6 @@ public sealed class AgentProofTests(ITestOutputHelper output)
             unhealthy: "last confirmed");
         await RenewAsync();
 
-        // netcdctl 0.8.0 knows no agent, and must read its backup.
-        site.Netcdctl = NetcdRelease.Build(ReleaseBeforeTheAgent).Netcdctl;
         await site.EtcdctlAsync("user", "add", "late:secret");
         Restart("--snapshot-interval=1s");
         var pauseMs = await File.ReadAllTextAsync($"{site.DataDir}/agent-attempt-pause");

@@ -20,9 +20,6 @@ internal sealed class AgentSite(ProcessCluster cluster) : IDisposable
 
     public string DataDir { get; init; } = $"{cluster.Folder}/agent";
 
-    /// <summary>The netcdctl that reads the backup.</summary>
-    public string Netcdctl { get; set; } = TestServers.Netcdctl;
-
     /// <summary>For the agent and for netcdctl, beside etcdctl's.</summary>
     public Dictionary<string, string> Variables { get; init; } = [];
 
@@ -99,7 +96,8 @@ internal sealed class AgentSite(ProcessCluster cluster) : IDisposable
     public Task<string> EtcdctlAsync(params string[] arguments) => SucceedAsync(ServerProgram.Etcd35Tool("etcdctl"), arguments);
 
     /// <summary>Runs a command of netcdctl on the backup, which must succeed.</summary>
-    public Task<string> NetcdctlAsync(params string[] arguments) => SucceedAsync(Netcdctl, [.. arguments, $"--backup-url={Backup}"]);
+    public Task<string> NetcdctlAsync(params string[] arguments) =>
+        SucceedAsync(TestServers.Netcdctl, [.. arguments, $"--backup-url={Backup}"]);
 
     /// <summary>Returns the present revision, and its keys with their revisions, versions and leases.</summary>
     public async Task<(long Revision, string Keys)> MarkAsync() => KeysIn(await EtcdctlAsync("get", "", "--prefix", "--write-out=json"));

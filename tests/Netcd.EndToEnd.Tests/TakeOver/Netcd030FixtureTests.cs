@@ -2,7 +2,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.TakeOver;
 
-public sealed class Netcd030FixtureTests() : ReleaseFixtureTests("netcd-e55fc8d4-v3")
+public sealed class Netcd030FixtureTests() : ArchivingReleaseFixtureTests("netcd-e55fc8d4-v3")
 {
     [Fact]
     public Task A_salvaged_directory_opens() => A_directory_opens("-salvaged");

@@ -2,7 +2,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.TakeOver;
 
-public sealed class Netcd040FixtureTests() : ReleaseFixtureTests("netcd-6f586e13-v3")
+public sealed class Netcd040FixtureTests() : ArchivingReleaseFixtureTests("netcd-6f586e13-v3")
 {
     [Fact]
     public async Task A_full_store_starts_from_its_index_and_its_alarm_ends_after_a_compaction()

@@ -3,7 +3,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.TakeOver;
 
 [Collection(SamePeerPorts)]
-public sealed class Netcd050FixtureTests() : ReleaseFixtureTests(Name)
+public sealed class Netcd050FixtureTests() : ArchivingReleaseFixtureTests(Name)
 {
     private const string Name = "netcd-6a227c01-v3";
 

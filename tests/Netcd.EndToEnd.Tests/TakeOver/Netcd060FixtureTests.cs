@@ -3,7 +3,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.TakeOver;
 
 [Collection(SamePeerPorts)]
-public sealed class Netcd060FixtureTests() : ReleaseFixtureTests("netcd-e47e662e-v3")
+public sealed class Netcd060FixtureTests() : ArchivingReleaseFixtureTests("netcd-e47e662e-v3")
 {
     [Fact]
     public async Task Restored_members_keep_their_history_ID_and_the_third_takes_it_at_its_first_start()

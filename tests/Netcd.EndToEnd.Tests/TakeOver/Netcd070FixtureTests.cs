@@ -4,7 +4,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.TakeOver;
 
 [Collection(SamePeerPorts)]
-public sealed class Netcd070FixtureTests() : ReleaseFixtureTests("netcd-fb7f0528-v3")
+public sealed class Netcd070FixtureTests() : ArchivingReleaseFixtureTests("netcd-fb7f0528-v3")
 {
     [Fact]
     public async Task Restored_members_keep_the_clusters_that_they_came_from_and_the_digest_of_their_users()

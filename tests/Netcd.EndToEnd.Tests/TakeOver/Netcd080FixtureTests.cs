@@ -6,7 +6,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.TakeOver;
 
 [Collection(SamePeerPorts)]
-public sealed class Netcd080FixtureTests() : ReleaseFixtureTests("netcd-2388e6b1-v3")
+public sealed class Netcd080FixtureTests() : ArchivingReleaseFixtureTests("netcd-2388e6b1-v3")
 {
     [Fact]
     public async Task Its_JWTs_stay_tied_to_their_passwords()

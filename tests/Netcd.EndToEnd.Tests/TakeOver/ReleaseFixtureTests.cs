@@ -38,20 +38,15 @@ public abstract class ReleaseFixtureTests(string name) : IDisposable
         Assert.Equal($"{Facts["hashkv"]?["hash"]} compacted at {Facts["compacted"]}", await (await LogInAsync(options)).HashAsync());
     }
 
-    [Theory]
-    [InlineData("--snapshot", ".snapshot.db", null)]
-    [InlineData("--backup-url", "-archive", null)]
-    [InlineData("--backup-url", "-archive", "40")]
-    public async Task A_backup_restores(string flag, string suffix, string? revision)
-    {
-        var isContinuous = flag == "--backup-url";
-        string[] key = isContinuous ? ["--backup-key-file", PathOf(".key")] : [];
-        string[] point = revision is null ? [] : ["--revision", revision];
+    [Fact]
+    public Task A_snapshot_file_restores() => AssertRestoresAsync(Facts, hasV2: false, "--snapshot", PathOf(".snapshot.db"));
 
-        ChildProcess.Succeed(TestServers.Netcdctl, ["restore", flag, PathOf(suffix), .. key, .. point, "--output-dir", PathOf("-new")]);
+    protected async Task AssertRestoresAsync(JsonNode expected, bool hasV2, params string[] source)
+    {
+        ChildProcess.Succeed(TestServers.Netcdctl, ["restore", .. source, "--output-dir", PathOf("-new")]);
 
         using var server = await ServerProcess.StartAsync(TestServers.Netcd, new ServerOptions { DataDir = PathOf("-new/default") });
-        await AssertStateAsync(server, revision is null ? Facts : Facts["earlier"]!, hasV2: isContinuous);
+        await AssertStateAsync(server, expected, hasV2);
     }
 
     private static void AssertSame(JsonNode? expected, JsonNode? actual) =>

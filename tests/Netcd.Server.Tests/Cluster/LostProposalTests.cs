@@ -29,6 +29,75 @@ public sealed class LostProposalTests
     }
 
     [Fact]
+    public async Task A_repeated_write_stays_before_one_that_has_waited_for_the_election()
+    {
+        await using var run = await Run.StartAsync();
+        var first = await run.LoseWithLeaderAsync(CancellationToken.None);
+        run.Cluster.Network.ShouldDrop = static message => message.Type == MessageType.Vote;
+        await run.Cluster.TickUntilAsync(() => run.Follower.Progress.Leader == MemberId.None, "the election");
+        var second = Put(run.Follower, "later", CancellationToken.None);
+        run.Cluster.Network.ShouldDrop = static _ => false;
+
+        Assert.All(
+            await run.Cluster.TickUntilDoneAsync(Task.WhenAll(first, second)), result => Assert.IsType<ProposalResult.V2Applied>(result));
+        Assert.Equal((2UL, "later"), (await run.CountWritesAsync(), RunningCluster.Read(run.Follower, "/k")));
+    }
+
+    [Fact]
+    public async Task A_lost_write_that_a_later_one_of_its_term_has_overtaken_fails()
+    {
+        await using var run = await Run.StartAsync();
+        var first = await run.DropProposalAsync(CancellationToken.None);
+        await run.Cluster.TickUntilDoneAsync(Put(run.Follower, "later", CancellationToken.None));
+        run.IsolateLeader();
+
+        Assert.Equal(ProposalResult.TimedOutByLeaderFailure, await run.Cluster.TickUntilDoneAsync(first));
+        Assert.Equal((1UL, "later"), (await run.CountWritesAsync(), RunningCluster.Read(run.Follower, "/k")));
+    }
+
+    [Fact]
+    public async Task A_lost_write_holds_up_no_later_one_at_a_member_whose_ticks_are_always_late()
+    {
+        await using var run = await Run.StartAsync(static options => options with { DetectsPauses = true });
+        var first = await run.DropProposalAsync(CancellationToken.None);
+        run.Cluster.Clock.Jump(TimeSpan.FromMilliseconds(500));
+        var transfer = run.Leader.TransferLeadershipAsync(run.Follower.Id);
+        await run.Cluster.SettleAsync();
+        var second = Put(run.Follower, "later", CancellationToken.None);
+
+        for (var tick = 0; tick < 3; tick++)
+        {
+            await run.Cluster.TickAsync(1);
+            run.Cluster.Clock.Jump(TimeSpan.FromMilliseconds(500));
+        }
+
+        Assert.True(second.IsCompleted && first.IsCompleted && await transfer);
+        Assert.Equal((ProposalResult.TimedOutByLeaderFailure, "later"), (await first, RunningCluster.Read(run.Follower, "/k")));
+    }
+
+    /// <summary>The v2 API cannot cancel the wait, and only reports that its client has left.</summary>
+    [Theory]
+    [InlineData(true, 0UL)]
+    [InlineData(false, 1UL)] // As in etcd, a client need not wait for the response.
+    public async Task A_write_whose_client_has_left_is_dropped_only_if_it_waits_for_a_leader(bool waitsForLeader, ulong writes)
+    {
+        await using var run = await Run.StartAsync();
+        if (waitsForLeader)
+        {
+            run.IsolateLeader();
+            run.Cluster.Network.ShouldDrop = static message => message.Type == MessageType.Vote;
+            await run.Cluster.TickUntilAsync(() => run.Follower.Progress.Leader == MemberId.None, "the election");
+        }
+
+        var put = Put(run.Follower, "new", CancellationToken.None, new Requester { Left = new CancellationToken(canceled: true) });
+        await run.Cluster.TickAsync(1);
+        run.Cluster.Network.ShouldDrop = static _ => false;
+
+        Assert.True(put.IsCompleted);
+        Assert.Equal(writes, await run.CountWritesAsync());
+    }
+
+    [Fact]
     public async Task A_write_that_the_next_leader_has_is_not_proposed_again()
     {
         await using var run = await Run.StartAsync();

@@ -71,7 +71,7 @@ public class DriverInboxTests
         _inbox.TryPropose(new Proposal(RequestId: 2, Data: default));
         _inbox.Requeue(batch.Proposals);
         _inbox.TryPropose(new Proposal(RequestId: 3, Data: default));
-        _inbox.DropAbandoned(proposal => proposal.RequestId != 2);
+        _inbox.DropProposals(proposal => proposal.RequestId == 2);
 
         var again = _inbox.TakeAll(withProposals: true).Proposals.Commands;
 

@@ -190,6 +190,13 @@ internal sealed class MemberChecks(Simulation simulation, V2ReferenceHistory his
                 var acknowledged = AcknowledgedBy(from, message);
                 seen.Acknowledged = acknowledged.IsAtLeastAsUpToDateAs(seen.Acknowledged) ? acknowledged : seen.Acknowledged;
                 break;
+            case { Type: MessageType.Propose }:
+                foreach (var entry in message.Entries)
+                {
+                    _requests.OnProposal(entry, message.Term);
+                }
+
+                break;
             case { Type: MessageType.Append }:
                 foreach (var entry in message.Entries)
                 {

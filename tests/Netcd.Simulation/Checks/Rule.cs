@@ -28,6 +28,9 @@ internal enum Rule
     /// <summary>No request is committed twice, whichever releases the members run.</summary>
     RequestsApplyOnce,
 
+    /// <summary>A request that is proposed again is not committed after a later request of its member.</summary>
+    RepeatsKeepTheirPlace,
+
     SameEvents,
 
     /// <summary>Equal stores at equal applied indexes.</summary>

@@ -28,7 +28,8 @@ public readonly record struct Requester
     public TimedRequest? Request { get; init; }
 
     /// <summary>
-    /// Canceled once the client has left, for a write whose wait cannot be canceled. If that write is lost, it is not proposed again.
+    /// Canceled once the client has left, for a write whose wait cannot be canceled. The write is then dropped if it waits for a
+    /// leader, and is not proposed again if it is lost.
     /// </summary>
     public CancellationToken Left { get; init; }
 

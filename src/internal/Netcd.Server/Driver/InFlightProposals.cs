@@ -17,6 +17,9 @@ namespace Netcd.Server.Driver;
 /// this member has applied an entry of a later term without meeting the proposal, no log will ever commit it.
 /// </para>
 /// <para>
+/// A repeat keeps its place: newer proposals wait for it, and it fails instead if a newer one of its term may have been applied.
+/// </para>
+/// <para>
 /// Without that proof, a request fails early only if it cannot be applied after a later write. Otherwise it waits for its timeout.
 /// </para>
 /// </remarks>
@@ -26,12 +29,16 @@ internal sealed class InFlightProposals(
     private readonly Queue<Sent> _sent = []; // Oldest first, so their terms never decrease.
     private readonly List<ulong> _lost = [];
     private readonly List<Sent> _unbound = []; // Of past terms. Their former leader may still forward them.
+    private Sent _newest;
     private ulong _ledTerm; // 0 unless this member is the leader.
     private long _tickedAt = time.GetTimestamp();
     private bool _wasPaused;
 
     /// <summary>Whether <see cref="ProposeLostAgain"/> has something to do.</summary>
     public bool HasLost => _lost.Count > 0 && !MayHaveBeenPaused;
+
+    /// <summary>Whether a proposal of an earlier term may yet be proposed again, so that newer ones must wait.</summary>
+    public bool HoldsNewer => _lost.Count > 0 || (_sent.Count > 0 && _newest.IsBound && _newest.Term < node.Term);
 
     /// <summary>After a pause of the process, timers and sockets need a tick to report which callers have left meanwhile.</summary>
     private bool MayHaveBeenPaused => _wasPaused || time.GetElapsedTime(_tickedAt) > options.TickGapMax;
@@ -40,11 +47,11 @@ internal sealed class InFlightProposals(
     public void Add(ulong requestId)
     {
         DropAnswered();
-        _sent.Enqueue(new Sent(requestId, node.Term, node.Leader, node.BindsProposalsToTerm));
+        _sent.Enqueue(_newest = new Sent(requestId, node.Term, node.Leader, node.BindsProposalsToTerm));
     }
 
-    /// <summary>Whether a proposal's client still waits.</summary>
-    public bool IsAwaited(ulong requestId) => pending.IsAwaited(requestId);
+    /// <inheritdoc cref="PendingProposals.TryWithdraw"/>
+    public bool TryWithdraw(Proposal proposal) => pending.TryWithdraw(proposal.RequestId);
 
     /// <summary>Call it when a snapshot replaces the state. The snapshot may contain any proposal that is not yet proven lost.</summary>
     public void OnSnapshot() => ForbidRepeat(_sent.Select(static sent => sent.RequestId));
@@ -62,7 +69,11 @@ internal sealed class InFlightProposals(
         while (_sent.TryPeek(out var oldest) && oldest.Term < node.LastApplied.Term)
         {
             _sent.Dequeue();
-            if (!oldest.IsBound)
+            if (!pending.IsWaiting(oldest.RequestId))
+            {
+                FailLost(); // This one has overtaken them, as after a lost connection.
+            }
+            else if (!oldest.IsBound)
             {
                 _unbound.Add(oldest);
             }
@@ -72,7 +83,7 @@ internal sealed class InFlightProposals(
             }
             else
             {
-                pending.Complete(oldest.RequestId, ProposalResult.TimedOutByLeaderFailure); // Unless it has its result.
+                pending.Complete(oldest.RequestId, ProposalResult.TimedOutByLeaderFailure);
             }
         }
 
@@ -116,6 +127,11 @@ internal sealed class InFlightProposals(
     public void Tick()
     {
         var gap = time.GetElapsedTime(_tickedAt);
+        if (_wasPaused && gap > options.TickGapMax)
+        {
+            FailLost(); // On a member whose ticks are always late, they would hold up newer proposals for ever.
+        }
+
         _wasPaused = gap > options.TickGapMax;
         _tickedAt = time.GetTimestamp();
         if (_wasPaused && gap > options.ElectionTimeout)
@@ -134,6 +150,12 @@ internal sealed class InFlightProposals(
         {
             pending.ForbidRepeat(requestId);
         }
+    }
+
+    private void FailLost()
+    {
+        _lost.ForEach(requestId => pending.Complete(requestId, ProposalResult.TimedOutByLeaderFailure));
+        _lost.Clear();
     }
 
     private void DropAnswered()

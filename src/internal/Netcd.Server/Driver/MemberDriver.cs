@@ -164,22 +164,25 @@ internal sealed class MemberDriver(
     /// <summary>Whether there is a leader that accepts proposals.</summary>
     private bool HasLeader => node.Leader != MemberId.None && !node.IsTransferringLeadership && !node.SuspectsLeader;
 
+    private bool CanPropose => HasLeader && !disk.IsAtByteLimit;
+
     /// <summary>Whether proposals may leave the inbox. Otherwise they stay queued (backpressure).</summary>
-    private bool TakesProposals => HasLeader && !disk.IsAtByteLimit;
+    private bool TakesProposals => CanPropose && !inFlight.HoldsNewer;
 
     /// <summary>What proposals in the inbox wait for; null if only for the driver.</summary>
     private RequestPhase? BackpressureCause =>
-        !HasLeader ? RequestPhase.Quorum
+        !HasLeader || inFlight.HoldsNewer ? RequestPhase.Quorum
         : disk.IsAtByteLimit ? RequestPhase.Disk
         : !delay.IsActive ? null
         : node.StableIndex <= node.CommitIndex ? RequestPhase.Disk
         : RequestPhase.Quorum;
 
     /// <summary>Whether the last iteration left work that needs no new input.</summary>
-    private bool HasWorkLeft => _isFreeing || (HasLeader && duties.IsBehind) || (inFlight.HasLost && TakesProposals);
+    private bool HasWorkLeft => _isFreeing || (HasLeader && duties.IsBehind) || (inFlight.HasLost && CanPropose);
 
     private void Handle(InboxBatch batch)
     {
+        var proposalsHaveWaited = !TakesProposals;
         foreach (var message in batch.Messages)
         {
             messages.Step(message);
@@ -192,7 +195,7 @@ internal sealed class MemberDriver(
 
         slowDisk.Observe(batch.Tick);
         delay.OnProgress();
-        if (TakesProposals)
+        if (CanPropose)
         {
             inFlight.ProposeLostAgain();
         }
@@ -212,15 +215,20 @@ internal sealed class MemberDriver(
 
         DrainReady();
         inFlight.Observe();
+        if (proposalsHaveWaited && (batch.Tick || TakesProposals))
+        {
+            inbox.DropProposals(inFlight.TryWithdraw); // They could overwrite what their callers have written elsewhere since.
+        }
+
         tracer.Clock.SetBackpressure(BackpressureCause);
         inbox.DelaySmallBatch(delay.IsActive);
     }
 
     private void Propose(ProposalBatch proposals, bool mayWait)
     {
-        if (!HasLeader || (mayWait && delay.IsActive && proposals.IsSmall))
+        if (!HasLeader || inFlight.HoldsNewer || (mayWait && delay.IsActive && proposals.IsSmall))
         {
-            inbox.Requeue(proposals); // Wait for the next leader, or for the running commit.
+            inbox.Requeue(proposals); // Wait for the next leader, for older proposals, or for the running commit.
             return;
         }
 
@@ -248,11 +256,6 @@ internal sealed class MemberDriver(
         foreach (var job in TickJobs)
         {
             job();
-        }
-
-        if (!TakesProposals)
-        {
-            inbox.DropAbandoned(proposal => inFlight.IsAwaited(proposal.RequestId));
         }
 
         if (applied.IsRemoved && _ticksSinceRemoval++ == TicksAfterRemoval)

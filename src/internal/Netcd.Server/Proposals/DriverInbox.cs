@@ -245,14 +245,19 @@ internal sealed class DriverInbox
         }
     }
 
-    /// <summary>Drops the proposals that no longer have a waiter.</summary>
-    public void DropAbandoned(Predicate<Proposal> isAwaited)
+    /// <summary>Drops some of this member's queued proposals. Driver thread only.</summary>
+    /// <param name="shouldDrop">Runs outside the lock, so it may complete a request.</param>
+    public void DropProposals(Predicate<Proposal> shouldDrop)
     {
+        ProposalBatch queued;
         lock (_gate)
         {
-            _arriving.Proposals.Commands.RemoveAll(proposal => !isAwaited(proposal));
-            _arriving.Proposals.ConfChanges.RemoveAll(proposal => !isAwaited(proposal));
+            (queued, _arriving.Proposals) = (_arriving.Proposals, new ProposalBatch());
         }
+
+        queued.Commands.RemoveAll(shouldDrop);
+        queued.ConfChanges.RemoveAll(shouldDrop);
+        Requeue(queued);
     }
 
     private InboxBatch Swap(bool withProposals)

@@ -93,6 +93,17 @@ internal sealed class PendingProposals : IDisposable
     /// <summary>Whether a request still has a waiter whose caller has not left.</summary>
     public bool IsAwaited(ulong requestId) => _waiters.TryGetValue(requestId, out var waiter) && !waiter.Task.IsCompleted;
 
+    /// <summary>Returns whether nobody waits for a proposal that was not made yet. If its caller has left, it ends the wait.</summary>
+    public bool TryWithdraw(ulong requestId)
+    {
+        if (_waiters.TryGetValue(requestId, out var waiter) && waiter.Repeatable is { CallerLeft.IsCancellationRequested: true })
+        {
+            Complete(requestId, ProposalResult.TimedOutByLeaderFailure);
+        }
+
+        return !IsAwaited(requestId);
+    }
+
     /// <summary>Returns the data of a proposal whose caller still waits, unless it must not be proposed again.</summary>
     public ReadOnlyMemory<byte>? FindRepeatable(ulong requestId) =>
         _waiters.TryGetValue(requestId, out var waiter) && waiter.Repeatable is { } write && !write.HasCallerLeft(waiter.Request)

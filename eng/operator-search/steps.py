@@ -40,7 +40,7 @@ class Procedure:
     tried: Machines
     may_lose: Machines = ()  # They start empty while no member that knows their cluster runs, so they cannot know of any write.
     has_silent_voter: bool = False  # It could have newer writes, for which etcd does not wait.
-    may_force_again: bool = False  # One of two voters starts with leftover flags, and its peer is silent.
+
     must_serve: bool = False  # The manual promises it, whatever the other programs do.
     is_remedy: bool = False  # It is taken even if the procedure before has left machines that do not serve.
 
@@ -103,9 +103,6 @@ class Operator:
         order = self.shuffled()
         return order[:1], order[1:]
 
-    def is_forced_one_of_two(self, machine: Machines) -> bool:
-        return machine == self.forced and len(self.members) == 2
-
     def install(self) -> list[Procedure]:
         origin = self.random.choice(["own", "own", "etcd", "etcd", "release"])
         steps = [Step(f"install-{origin}"), Step("start", MACHINES), Step("write")]
@@ -124,7 +121,7 @@ class Operator:
         ending = self.random.choice([[Step("kill", self.members)], each(self.shuffled(), "stop")])
         delay = self.maybe([Step("wait")] * 4)
         steps = [*ending, Step("start", first), *delay, Step("start", later)]
-        return [Procedure("restart", steps, self.members, may_force_again=bool(delay) and self.is_forced_one_of_two(first))]
+        return [Procedure("restart", steps, self.members)]
 
     def copy(self) -> list[Procedure]:
         copied = self.shuffled()[:self.random.randint(1, len(self.members))]
@@ -150,7 +147,7 @@ class Operator:
         steps = []
         for _ in range(self.random.randint(1, 2)):
             steps += [*together(others, "kill", "wipe"), Step("stop", survivor)]
-            if survivor == self.forced and len(self.members) > 2:  # Leftover flags take effect again only with two voters.
+            if survivor == self.forced:  # Leftover flags have no effect.
                 steps += each(survivor, "remove-flags", "start", "wait", "stop")
             added = others[:self.random.choice([1, 2, 2])]
             steps += [Step("force", survivor), *each(added, "add", "join"), Step("wait")]
@@ -166,10 +163,9 @@ class Operator:
         restarts = self.chance(0.8)
         if restarts:
             steps += each(lone, self.random.choice(["stop", "kill"]), "start")
-        may_force_again = restarts and self.is_forced_one_of_two(lone)
         return [
             Procedure("cut off", steps, self.members),
-            Procedure("reconnect", [Step("reconnect", lone)], self.members, may_force_again=may_force_again, is_remedy=True),
+            Procedure("reconnect", [Step("reconnect", lone)], self.members, is_remedy=True),
         ]
 
     def restore(self) -> list[Procedure]:

@@ -171,9 +171,9 @@ public sealed class ClientApi : IHttpHandler
         var path = exchange.Path;
         if (!_servesV2 && MatchesPrefix(path, "/v2"u8))
         {
-            if (_member.FullDisk.IsActive)
+            if (_member.Lockout.IsActive)
             {
-                TextPage.Write(exchange, statusCode: 404, FullDiskGuard.Reason); // doctor cannot ask over gRPC.
+                TextPage.Write(exchange, statusCode: 404, _member.Lockout.Reason); // doctor cannot ask over gRPC.
             }
             else
             {

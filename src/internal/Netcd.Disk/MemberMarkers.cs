@@ -42,6 +42,13 @@ public sealed class MemberMarkers
         set => Marker("abstains").Set(value);
     }
 
+    /// <summary>Whether a quorum was found to have other keys than this member.</summary>
+    public bool HasOtherKeys
+    {
+        get => Marker("other-keys").IsSet;
+        set => Marker("other-keys").Set(value);
+    }
+
     /// <summary>--force-new-cluster is meant for one start only, so the same flag at the next start is a leftover.</summary>
     internal MarkerFile Forced => Marker("forced");
 

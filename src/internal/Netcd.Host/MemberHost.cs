@@ -120,7 +120,7 @@ public sealed class MemberHost : IAsyncDisposable
         await using var metricsListeners = await server.ServeMetricsAsync(_clientApi.Metrics);
         await using var peerListeners = await server.ServePeersAsync(_peerApi);
         var end = Task.WhenAny(Member.Completion, Task.Delay(Timeout.Infinite, stop));
-        await ServeClientsAsync(() => server.ServeClientsAsync(clients with { FullDisk = Member.FullDisk }, _v3Api?.Grpc), onReady, end);
+        await ServeClientsAsync(() => server.ServeClientsAsync(clients with { Lockout = Member.Lockout }, _v3Api?.Grpc), onReady, end);
         await end;
         await Member.StopAsync(); // While the peer port is open, for the proposals in flight.
     }

@@ -209,6 +209,7 @@ internal sealed class DriverComponents
             _shared.Mixed.Prober.ProbeInBackground,
             v3.Sampler.Tick,
             v3.Corruption.Tick,
+            v3.OtherKeys.Tick,
             () => members.Promoter.Observe(_shared.Node),
             rollback.Tick,
             _shared.Writes.Tick,

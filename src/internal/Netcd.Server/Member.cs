@@ -214,7 +214,7 @@ public sealed class Member : IAsyncDisposable
 
     public DiskState Disk => DiskState.Of(_parts.Disk, _housekeeping.BackendFailure);
 
-    public FullDiskGuard FullDisk => _parts.FullDisk;
+    public ClientLockout Lockout => _parts.Lockout;
 
     /// <summary>For how long the oldest unsynced write has waited.</summary>
     public TimeSpan DiskWait => _parts.Disk.Waited;
@@ -416,7 +416,7 @@ public sealed class Member : IAsyncDisposable
     public async Task<bool> IsHealthyAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (Progress.Leader == MemberId.None || Completion.IsCompleted || IsLearner || Disk.Problem > DiskProblem.BackedUp
-            || Repair.IsPaused || ServesOnlyProbes)
+            || Repair.IsPaused || ServesOnlyProbes || Lockout.HasOtherKeys)
         {
             return false;
         }

@@ -113,7 +113,7 @@ internal sealed class SharedComponents
             Lifetime.Stopping);
         Successors = new SuccessorChoice(Node, Peers, options.ElectionTicks);
         SlowDisk = new SlowDiskHandover(Node, Successors, Disk, options, time, logger);
-        FullDisk = new FullDiskGuard(Node, Successors, options, logger);
+        FullDisk = new FullDiskGuard(Node, Successors, Lockout, options, logger);
         Settings = new PeerSettings(Membership, shared, logger);
         PeerStatuses = new PeerStatusReader(Membership, Settings, inquiry, time, Lifetime.Stopping) { History = () => History.Own };
         Mixed.Prober.Probed += program => Settings.Record(program.Id, program.Status?.Settings);
@@ -226,6 +226,8 @@ internal sealed class SharedComponents
     public SlowDiskHandover SlowDisk { get; }
 
     public FullDiskGuard FullDisk { get; }
+
+    public ClientLockout Lockout { get; } = new();
 
     public QuotaAdmission QuotaAdmission { get; }
 

@@ -63,21 +63,23 @@ public sealed class V3Components
             shared.State.V3Store, shared.Membership, () => MayCompareCompactions(shared), MvccCounters, options.Threads, clock);
         var peers = new PeerHashes(shared.Membership, shared.Inquiry) { IsForeign = shared.PeerStatuses.IsForeignAsync };
         Sampler = new StateSampler(shared.Node, shared.State);
+        var hashes = new HashComparison(
+            shared.Membership, shared.Mixed.Prober, shared.Peers, shared.State.V3Store, Hashes, peers,
+            () => shared.Scrubber.Status.LastEnd, TryCatchUpAsync,
+            new ComparisonRecord(shared.Membership, _directory.Comparisons, new MarkerWriter(write => _inbox.Post(write)), _time),
+            shared.Logger)
+        {
+            AsksForComputedHashes = options.CorruptionChecks.AsksForComputedHashes,
+            ComparesAll = () => shared.Lockout.HasOtherKeys,
+        };
+        var states = new StateComparison(Sampler, shared.Mixed.Prober, shared.PeerStatuses, Store, TryCatchUpAsync, shared.Logger);
+        OtherKeys = new OtherKeysGuard(shared, hashes, states);
         Corruption = new CorruptionMonitor(
             options.CorruptionChecks,
             shared.Settings,
             new CorruptionChecks(
                 shared.Membership, shared.State.V3Store, Hashes, peers, shared.Proposals, options.RequestTimeout, shared.Logger),
-            new HashComparison(
-                shared.Membership, shared.Mixed.Prober, shared.Peers, shared.State.V3Store, Hashes, peers,
-                () => shared.Scrubber.Status.LastEnd, TryCatchUpAsync,
-                new ComparisonRecord(shared.Membership, _directory.Comparisons, new MarkerWriter(write => _inbox.Post(write)), _time),
-                shared.Logger)
-            {
-                AsksForComputedHashes = options.CorruptionChecks.AsksForComputedHashes,
-            },
-            new StateComparison(Sampler, shared.Mixed.Prober, shared.PeerStatuses, Store, TryCatchUpAsync, shared.Logger),
-            IsKept ? Store : null, shared.Progress, shared.Time, shared.Logger, shared.Lifetime.Stopping);
+            hashes, states, IsKept ? Store : null, shared.Progress, shared.Time, shared.Logger, shared.Lifetime.Stopping);
         Archived = options.Archive is { } archive
             ? new ArchivedKeys(options, archive, shared.Directory.BackupTimelines, Store, shared.Time)
             : null;
@@ -170,6 +172,9 @@ public sealed class V3Components
 
     /// <summary>Compares the v3 keys with those of other members.</summary>
     internal CorruptionMonitor Corruption { get; }
+
+    /// <summary>Acts on the results of those comparisons.</summary>
+    internal OtherKeysGuard OtherKeys { get; }
 
     /// <summary>Samples what the other members compare with their own state.</summary>
     internal StateSampler Sampler { get; }

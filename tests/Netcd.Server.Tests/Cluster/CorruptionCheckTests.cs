@@ -170,10 +170,10 @@ public sealed class CorruptionCheckTests
         }
     }
 
-    private static void WriteAround(Member member, string value) =>
+    internal static void WriteAround(Member member, string value) =>
         ((MvccStore)member.V3.Store).Apply(MvccRequestCodec.DecodePut(V3ReplicationTests.Put("diverged", value)));
 
-    private static async Task CompactAsync(RunningCluster cluster, Member leader)
+    internal static async Task CompactAsync(RunningCluster cluster, Member leader)
     {
         var revision = leader.V3.Store.CurrentRevision;
         var request = new ArrayBufferWriter<byte>();

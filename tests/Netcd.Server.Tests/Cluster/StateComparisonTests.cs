@@ -45,6 +45,7 @@ public sealed class StateComparisonTests : IAsyncLifetime, IDisposable
         Assert.Equal((false, true, true), (Differs("a", "b"), Differs("a", "c"), Differs("c", "b")));
         Assert.Matches(@"DATA INCONSISTENCY: the state of member \w+ \(c\) .* index \d+: digest of users and roles", _log.All);
         Assert.Empty(_cluster["a"].V3.Store.Alarms.List(AlarmKind.None));
+        Assert.Empty(LockedOut());
 
         await ChangeRoleAsync(EntryKind.RoleDelete);
 
@@ -109,6 +110,88 @@ public sealed class StateComparisonTests : IAsyncLifetime, IDisposable
         await _cluster.TickAsync(TicksPerRound);
 
         Assert.Equal((false, true), (Differs("a", "b"), Differs("a", "c")));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_member_with_other_values_than_a_quorum_locks_its_clients_out_also_after_a_restart_and_still_votes(bool leads)
+    {
+        var leader = await _cluster.LeaderAsync();
+        var name = Names.First(name => (_cluster[name] == leader) == leads);
+        await CorruptionCheckTests.DivergeAsync(_cluster, member => member == _cluster[name] ? "damaged" : "right");
+        await PutAsync("v", count: 1);
+
+        await ScrubAsync();
+
+        Assert.Equal([name], LockedOut());
+        Assert.NotEqual(_cluster[name], await _cluster.LeaderAsync());
+        Assert.False(await _cluster[name].IsHealthyAsync(TimeSpan.FromSeconds(1), CancellationToken.None));
+
+        await _cluster.StopAsync(name);
+        await _cluster.RestartAsync(name);
+        Assert.Equal([name], LockedOut());
+        await _cluster.TickAsync(2 * TicksPerRound);
+        Assert.Equal([name], LockedOut());
+        Assert.Equal("damaged", V3ReplicationTests.Read(_cluster[name], "diverged"));
+
+        await _cluster.StopAsync(Names.First(other => other != name));
+        await _cluster.TickAsync(TicksPerRound);
+        await PutAsync("needs its vote", count: 1);
+    }
+
+    [Fact]
+    public async Task A_member_at_another_revision_than_a_quorum_locks_its_clients_out_until_it_is_alone()
+    {
+        CorruptionCheckTests.WriteAround(_cluster["c"], "extra");
+        await PutAsync("v", count: 1);
+        await _cluster.TickAsync(TicksPerRound);
+        Assert.Equal(["c"], LockedOut());
+
+        await StopAllAsync();
+        await _cluster.StartAsync("c", static options => options with { ForceNewCluster = true });
+        await _cluster.TickAsync(2);
+
+        Assert.False(_cluster["c"].Lockout.IsActive);
+    }
+
+    [Fact]
+    public async Task A_lockout_ends_when_a_compaction_has_removed_the_difference()
+    {
+        await CorruptionCheckTests.DivergeAsync(_cluster, member => member == _cluster["c"] ? "damaged" : "right");
+        await PutAsync("v", count: 1);
+        await ScrubAsync();
+        Assert.Equal(["c"], LockedOut());
+
+        await V3ReplicationTests.PutAsync(_cluster, await _cluster.LeaderAsync(), "diverged", "overwritten");
+        await CorruptionCheckTests.CompactAsync(_cluster, await _cluster.LeaderAsync());
+        await PutAsync("v", count: 1);
+        await _cluster.TickAsync(TicksPerRound);
+        Assert.Empty(LockedOut());
+
+        await _cluster.StopAsync("c");
+        Assert.False((await _cluster.RestartAsync("c")).Lockout.IsActive);
+    }
+
+    [Fact]
+    public async Task Members_with_three_different_states_all_keep_serving()
+    {
+        await CorruptionCheckTests.DivergeAsync(_cluster, static member => $"{member.Id}");
+        CorruptionCheckTests.WriteAround(_cluster["c"], "extra");
+        await PutAsync("v", count: 1);
+
+        await ScrubAsync();
+
+        Assert.Equal((true, true), (Differs("a", "b"), Differs("a", "c")));
+        Assert.Empty(LockedOut());
+    }
+
+    private IEnumerable<string> LockedOut() => Names.Where(name => _cluster[name].Lockout.IsActive);
+
+    private async Task ScrubAsync()
+    {
+        Array.ForEach(Names, name => _cluster[name].Scrubber.Request());
+        await _cluster.TickAsync(TicksPerRound);
     }
 
     private bool? Differs(string name, string peer) => _cluster[name].V3.Corruption.Differs(_cluster[peer].Id);

@@ -17,17 +17,17 @@ public sealed class FullDiskGuardTests
         await using var cluster = await RunningCluster.BootstrapAsync("a", "b", "c");
         await cluster.LeaderAsync();
         var full = cluster.Members.First(member => member.Progress.Role == role);
-        var start = full.FullDisk.NextStart;
+        var start = full.Lockout.NextStart;
 
         await FillAsync(cluster, full);
         await cluster.TickAsync(3 * cluster.OptionsOf("a").ElectionTicks); // Less than the request timeout.
 
-        Assert.Equal([full], cluster.Members.Where(static member => member.FullDisk.IsActive));
+        Assert.Equal([full], cluster.Members.Where(static member => member.Lockout.IsActive));
         Assert.True(start.IsCancellationRequested);
-        Assert.False(full.FullDisk.NextStart.IsCancellationRequested);
+        Assert.False(full.Lockout.NextStart.IsCancellationRequested);
 
         cluster.DiskOf(full.Statistics.Self.Name).IsFull = false;
-        await cluster.TickUntilAsync(() => !full.FullDisk.IsActive, "it accepts clients");
+        await cluster.TickUntilAsync(() => !full.Lockout.IsActive, "it accepts clients");
         await cluster.PutAsync(full, "/after", "x");
     }
 
@@ -40,7 +40,7 @@ public sealed class FullDiskGuardTests
     {
         await using var cluster = await RunningCluster.BootstrapAsync([.. "abc".Take(members).Select(static name => $"{name}")]);
         var leader = await cluster.LeaderAsync();
-        var starts = cluster.Members.Select(static member => member.FullDisk.NextStart).ToList();
+        var starts = cluster.Members.Select(static member => member.Lockout.NextStart).ToList();
 
         await FillAsync(cluster, [.. cluster.Members.OrderBy(member => member == leader).Take(fullMembers)]);
         await cluster.TickAsync(10 * cluster.OptionsOf("a").ElectionTicks);
@@ -61,7 +61,7 @@ public sealed class FullDiskGuardTests
         await FillAsync(cluster, full);
         await cluster.TickAsync(10 * cluster.OptionsOf("a").ElectionTicks);
 
-        Assert.False(full.FullDisk.IsActive);
+        Assert.False(full.Lockout.IsActive);
     }
 
     [Theory]
@@ -74,7 +74,7 @@ public sealed class FullDiskGuardTests
         var leader = await cluster.LeaderAsync();
         var followers = cluster.Members.Where(member => member != leader).ToList();
         await FillAsync(cluster, followers[0]);
-        await cluster.TickUntilAsync(() => followers[0].FullDisk.IsActive, "it disconnects its clients");
+        await cluster.TickUntilAsync(() => followers[0].Lockout.IsActive, "it disconnects its clients");
 
         switch (change)
         {
@@ -89,7 +89,7 @@ public sealed class FullDiskGuardTests
                 break;
         }
 
-        await cluster.TickUntilAsync(() => !followers[0].FullDisk.IsActive, "it accepts clients");
+        await cluster.TickUntilAsync(() => !followers[0].Lockout.IsActive, "it accepts clients");
     }
 
     /// <summary>Writes until the space that the members' logs have preallocated is used up.</summary>

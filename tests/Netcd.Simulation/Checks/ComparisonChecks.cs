@@ -1,9 +1,10 @@
 using Netcd.Server;
 using Netcd.Server.Compatibility.Peers;
+using Netcd.Server.Logging;
 
 namespace Netcd.Simulation.Checks;
 
-/// <summary>Checks that no member reports a difference from another, and that none could: all samples of one index are equal.</summary>
+/// <summary>Checks that no member reports a difference or locks its clients out, and that none could.</summary>
 internal sealed class ComparisonChecks
 {
     private const int IterationsPerCheck = 16;
@@ -30,6 +31,11 @@ internal sealed class ComparisonChecks
         if (member.Cluster.Members.Keys.Any(peer => member.V3.Corruption.Differs(peer) == true))
         {
             _failure ??= $"{member.Id} has reported a difference";
+        }
+
+        if (member.Guards.CountOf(Guard.OtherKeys) > 0)
+        {
+            _failure ??= $"{member.Id} has locked its clients out";
         }
     }
 

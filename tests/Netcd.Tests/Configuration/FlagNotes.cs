@@ -56,8 +56,7 @@ internal static class FlagNotes
         ["experimental-set-member-localaddr"] =
             "It uses the first IP address that is not loopback, so that the source address matches the peer certificate.",
         ["feature-gates"] = $"{List(FeatureGates.WithoutFlag.Select(static gate => gate.Name))} have no effect.",
-        ["force-despite-quorum"] = "Nothing is taken from the backup. **Remove it afterwards**: in a cluster of two voters, it "
-            + "[forces a new cluster again](disaster-recovery.md#force-a-new-cluster) if the other voter does not respond.",
+        ["force-despite-quorum"] = "Nothing is taken from the backup.",
         ["force-new-cluster"] = "The member keeps all entries of its log, and a [standby](sites.md#a-standby-learner) also takes the "
             + "newer writes from the backup. The flag is [ignored if it is left over](disaster-recovery.md#force-a-new-cluster).",
         ["force-new-cluster-pod"] = "It takes effect only at the pod's first start with this flag.",

@@ -25,6 +25,13 @@ internal static class EndpointDiagnosis
             return HistoryDiagnosis.Fault($"{url.OriginalString} has another history than its peers, and serves no client");
         }
 
+        if (reason.Contains("a quorum has other keys", StringComparison.Ordinal))
+        {
+            return new Finding(
+                FindingLevel.Fault, $"{url.OriginalString} has other keys than a quorum, and serves no client",
+                "Its log says what differs, after DATA INCONSISTENCY.", Alert.NetcdKeysDiffer);
+        }
+
         if (reason.Contains(NotCaughtUp, StringComparison.Ordinal))
         {
             return new Finding(

@@ -15,5 +15,5 @@ public sealed record ClientHandlers(IHttpHandler Clients, IHttpHandler Console)
     }
 
     /// <summary>Disconnects the clients of the client ports. Null without a member, as in the proxy.</summary>
-    internal FullDiskGuard? FullDisk { get; init; }
+    internal ClientLockout? Lockout { get; init; }
 }

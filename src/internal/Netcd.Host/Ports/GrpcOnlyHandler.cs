@@ -5,13 +5,13 @@ using Netcd.Server.Driver;
 namespace Netcd.Host.Ports;
 
 /// <summary>Refuses HTTP requests on a client port that serves only gRPC.</summary>
-internal sealed class GrpcOnlyHandler(FullDiskGuard? fullDisk) : IHttpHandler
+internal sealed class GrpcOnlyHandler(ClientLockout? lockout) : IHttpHandler
 {
     public ValueTask HandleAsync(HttpExchange exchange)
     {
-        if (fullDisk is { IsActive: true })
+        if (lockout is { IsActive: true })
         {
-            TextPage.Write(exchange, statusCode: 404, FullDiskGuard.Reason); // doctor cannot ask over gRPC.
+            TextPage.Write(exchange, statusCode: 404, lockout.Reason); // doctor cannot ask over gRPC.
         }
         else
         {

@@ -17,7 +17,7 @@ internal sealed class PortPipeline(ConnectionHandler http, TimeProvider time) : 
     public CancellationToken Abort { get; init; }
 
     /// <summary>Resets all connections when it becomes active, and then admits no gRPC. Null on a port that is not for clients.</summary>
-    public FullDiskGuard? FullDisk { get; init; }
+    public ClientLockout? Lockout { get; init; }
 
     /// <summary>Null on a port that has a small limit of its own.</summary>
     public ConnectionMemory? Memory { get; init; }
@@ -37,7 +37,7 @@ internal sealed class PortPipeline(ConnectionHandler http, TimeProvider time) : 
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
         await using var aborting = Abort.Register(connection.Abort);
-        await using var leaving = (FullDisk?.NextStart ?? CancellationToken.None)
+        await using var leaving = (Lockout?.NextStart ?? CancellationToken.None)
             .UnsafeRegister(static state => (state as ConnectionContext)?.Abort(), connection);
         using var ticket = Memory?.Enter(connection);
         connection.Features.Set<IConnectionMemory>(ticket);
@@ -52,7 +52,7 @@ internal sealed class PortPipeline(ConnectionHandler http, TimeProvider time) : 
         else if (preface != Preface.None && !RefusesGrpc(preface) && (ticket is null || await ticket.AdmitAsync(preface)))
         {
             // A client that offers both may get HTTP/1.1, which is smaller and always gets in.
-            var prefersHttp1 = ticket is { IsReserved: true } || FullDisk is { IsActive: true };
+            var prefersHttp1 = ticket is { IsReserved: true } || Lockout is { IsActive: true };
             var offersHttp2 = Http2 is not null && (preface == Preface.TlsOfGrpc || !prefersHttp1);
             await Tls.ServeAsync(connection, preface, offersHttp2, async decrypted =>
                 await ServeHttpAsync(decrypted, Http2 is null ? Preface.Http1 : await PeekAsync(decrypted, FirstBytesTimeout), ticket));
@@ -80,7 +80,7 @@ internal sealed class PortPipeline(ConnectionHandler http, TimeProvider time) : 
     }
 
     /// <summary>Before the first frame, so that the client backs off and knows that it has sent no request.</summary>
-    private bool RefusesGrpc(Preface preface) => preface is Preface.Http2 or Preface.TlsOfGrpc && FullDisk is { IsActive: true };
+    private bool RefusesGrpc(Preface preface) => preface is Preface.Http2 or Preface.TlsOfGrpc && Lockout is { IsActive: true };
 
     private async Task<Preface> PeekAsync(ConnectionContext connection, TimeSpan timeout)
     {

@@ -38,7 +38,7 @@ public sealed class PortServer(
     private BodyMemoryLimiter BodyMemory => LazyInitializer.EnsureInitialized(ref field, () => new(Heap, TimeProvider.System));
 
     public Task<HttpListeners> ServePeersAsync(IHttpHandler api) =>
-        ServeAsync(limits.Peers, fullDisk: null, (PortKind.Peer, api, Http2: null));
+        ServeAsync(limits.Peers, lockout: null, (PortKind.Peer, api, Http2: null));
 
     /// <summary>Serves the peer ports for a member that has not started. Afterwards they listen again.</summary>
     public async Task<IAsyncDisposable> ServePeersMeanwhileAsync(IHttpHandler api) =>
@@ -57,7 +57,7 @@ public sealed class PortServer(
     }
 
     public Task<HttpListeners> ServeMetricsAsync(IHttpHandler api) =>
-        ServeAsync(limits.Metrics, fullDisk: null, (PortKind.Metrics, api, Http2: null));
+        ServeAsync(limits.Metrics, lockout: null, (PortKind.Metrics, api, Http2: null));
 
     /// <summary>Serves the client and console ports, which share one connection limit.</summary>
     /// <param name="handlers">Handle HTTP requests.</param>
@@ -68,8 +68,8 @@ public sealed class PortServer(
         var isGrpcOnly = http2 is not null && ports[PortKind.ClientHttp].Count > 0;
         return ServeAsync(
             limits.Clients,
-            handlers.FullDisk,
-            (PortKind.Client, isGrpcOnly ? new GrpcOnlyHandler(handlers.FullDisk) : handlers.Clients, http2),
+            handlers.Lockout,
+            (PortKind.Client, isGrpcOnly ? new GrpcOnlyHandler(handlers.Lockout) : handlers.Clients, http2),
             (PortKind.ClientHttp, handlers.Clients, Http2: null),
             (PortKind.Console, handlers.Console, Http2: null));
     }
@@ -84,7 +84,7 @@ public sealed class PortServer(
 
     /// <summary>Each call has its own handshake queue, so peers and scrapers never wait for clients.</summary>
     private async Task<HttpListeners> ServeAsync(
-        ConnectionLimit limit, FullDiskGuard? fullDisk, params (PortKind Kind, IHttpHandler Api, ConnectionHandler? Http2)[] kinds)
+        ConnectionLimit limit, ClientLockout? lockout, params (PortKind Kind, IHttpHandler Api, ConnectionHandler? Http2)[] kinds)
     {
         var listeners = new HttpListeners(limit with { Guards = this }, loggers);
         var handshakes = new HandshakeQueue();
@@ -92,7 +92,7 @@ public sealed class PortServer(
         {
             foreach (var port in ports[kind])
             {
-                listeners.Add(port.Socket, CreatePipeline(port, api, http2, handshakes, kind == PortKind.Console ? null : fullDisk));
+                listeners.Add(port.Socket, CreatePipeline(port, api, http2, handshakes, kind == PortKind.Console ? null : lockout));
             }
         }
 
@@ -101,7 +101,7 @@ public sealed class PortServer(
     }
 
     private PortPipeline CreatePipeline(
-        ListenPort port, IHttpHandler api, ConnectionHandler? http2, HandshakeQueue handshakes, FullDiskGuard? fullDisk)
+        ListenPort port, IHttpHandler api, ConnectionHandler? http2, HandshakeQueue handshakes, ClientLockout? lockout)
     {
         var time = TimeProvider.System;
         var log = port.Kind == PortKind.Peer ? new PeerPortRejections(rejections) : rejections;
@@ -110,7 +110,7 @@ public sealed class PortServer(
         return new PortPipeline(http, time)
         {
             Abort = Abort,
-            FullDisk = fullDisk,
+            Lockout = lockout,
             Memory = port.Kind is PortKind.Peer or PortKind.Metrics ? null : Memory,
             Tls = tls is null ? null : new TlsTermination(new TlsServer(tls, time), handshakes, log, time),
             PlainUntil = tls is null || port.ServesHttp ? CancellationToken.None
@@ -121,7 +121,7 @@ public sealed class PortServer(
         };
 
         HttpConnectionHandler ServeHttp(IHttpHandler handler) =>
-            new(fullDisk is null ? handler : new FullDiskHandler(handler, fullDisk),
+            new(lockout is null ? handler : new LockoutHandler(handler, lockout),
                 time, loggers.CreateLogger<HttpConnectionHandler>(), log, ReserveBodyAsync);
     }
 

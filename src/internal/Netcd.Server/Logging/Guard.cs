@@ -27,4 +27,5 @@ public enum Guard
     LeftoverForce,
     OtherHistory,
     FullDisk,
+    OtherKeys,
 }

@@ -320,10 +320,9 @@ internal static partial class MemberLog
             + "\"netcdctl archive dismiss\" ends this warning")]
     public static partial void ArchiveLeftBehind(ILogger logger, string history);
 
-    [LoggerMessage(EventId = 7082, Level = LogLevel.Warning,
-        Message = "this member is one of two voters, and still has --force-despite-quorum. Unless a quorum responds within 15 s, it forces "
-            + "a new cluster again. Start the other voter to prevent that")]
-    public static partial void WaitsBeforeForcingAgain(ILogger logger);
+    [LoggerMessage(EventId = 7502, Level = LogLevel.Warning,
+        Message = "this empty member bootstraps without knowing whether the backup has data of its cluster: {Problem}")]
+    public static partial void BootstrapsWithoutBackup(ILogger logger, string problem);
 
     [LoggerMessage(EventId = 7180, Level = LogLevel.Error, Message = "{Reason}")]
     public static partial void StartWaits(ILogger logger, string reason);
@@ -568,8 +567,17 @@ internal static partial class MemberLog
 
     [LoggerMessage(EventId = 3460, Level = LogLevel.Error,
         Message = "DATA INCONSISTENCY: the state of member {Member} ({Name}) differs from this member's at index {Index}: {Difference}. "
-            + "Both keep serving. See NetcdKeysDiffer in runbooks.md")]
+            + "See NetcdKeysDiffer in runbooks.md")]
     public static partial void StateDiffers(ILogger logger, MemberId member, string name, ulong index, string difference);
+
+    [LoggerMessage(EventId = 7500, Level = LogLevel.Error,
+        Message = "DATA INCONSISTENCY: a quorum of members has other keys than this one ({Evidence}). It disconnects its clients, and "
+            + "keeps its vote and its data. See NetcdKeysDiffer in runbooks.md")]
+    public static partial void QuorumHasOtherKeys(ILogger logger, string evidence);
+
+    [LoggerMessage(EventId = 7501, Level = LogLevel.Information,
+        Message = "a quorum has the same keys as this member, so it accepts clients again")]
+    public static partial void QuorumHasSameKeys(ILogger logger);
 
     [LoggerMessage(EventId = 3461, Level = LogLevel.Information,
         Message = "member {Member} ({Name}) again has this member's revision, number of leases, v2 index and roles at index {Index}")]

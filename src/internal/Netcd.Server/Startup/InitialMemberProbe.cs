@@ -63,6 +63,10 @@ internal sealed class InitialMemberProbe(
         return foreign.Count > 0 && (hasRunThere || isRestQuorum) ? (PeerVerdict.OtherCluster, foreign) : (PeerVerdict.None, []);
     }
 
+    /// <summary>Returns whether a peer runs the cluster of the flags, and has had a leader.</summary>
+    public async Task<bool> IsClusterRunningAsync() =>
+        await FindAllAsync(async peer => lists.Of(identity.Cluster).HasAny(peer.PeerUrls) && await HasHadLeaderAsync(peer)) is [_, ..];
+
     private bool IsAtOwnUrl(RemoteMember row) => row.PeerUrls.Intersect(self.PeerUrls).Any();
 
     private bool HasRemovedSelf(MemberRecord peer) => lists.Of(identity.Cluster)

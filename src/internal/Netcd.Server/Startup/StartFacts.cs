@@ -54,12 +54,6 @@ public sealed record StartFacts
     /// <summary>That of the last start.</summary>
     public Forcing LastForcing { get; init; }
 
-    /// <summary>Whether the directory has ever been forced. Flags that never took effect do not begin to.</summary>
-    public bool HasForced { get; init; }
-
-    /// <summary>Whether every commit has needed this member, which therefore has every acknowledged write.</summary>
-    public bool IsOneOfTwoVoters { get; init; }
-
     /// <summary>Whether the directory lists other members.</summary>
     public bool HasPeers { get; init; }
 
@@ -75,6 +69,9 @@ public sealed record StartFacts
 
     /// <summary>Whether peers that are silent may only be restarting: the member has not waited long enough for them.</summary>
     public bool MayPeersReturn { get; init; }
+
+    /// <summary>Whether a peer of an empty member runs the cluster of its flags, and has had a leader.</summary>
+    public bool IsClusterRunning { get; init; }
 
     public BackupLead Backup { get; init; }
 

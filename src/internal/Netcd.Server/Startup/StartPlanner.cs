@@ -2,13 +2,12 @@ using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Log;
-using Netcd.Raft.Membership;
-using Netcd.Raft.Wire;
+using Netcd.Server.Backup.Archive;
 using Netcd.Server.Cluster;
-using Netcd.Server.Entries;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
+using Netcd.Server.Scheduling;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Startup;
@@ -19,6 +18,7 @@ internal sealed class StartPlanner(
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan BackupTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>A cluster that is silent for so long is gone. A unit restarts a member within a third of that.</summary>
     private static readonly TimeSpan GoneAfter = TimeSpan.FromSeconds(15);
@@ -39,7 +39,7 @@ internal sealed class StartPlanner(
     public async Task<(StartStep Step, string? Reason)> PlanAsync(
         StoredMembership? stored, PersistedRaftState log, CancellationToken cancellationToken)
     {
-        for (var facts = ReadFacts(stored, log); ;)
+        for (var facts = ReadFacts(stored); ;)
         {
             Invariant.Holds(!directory.Startup.HasBegunWriting);
             switch (StartTable.Choose(facts))
@@ -55,6 +55,12 @@ internal sealed class StartPlanner(
                     await WaitAsync(facts, cancellationToken);
                     facts = facts with { Peers = PeerVerdict.Unasked };
                     break;
+                case (StartStep.ReadBackup, _) when facts is { HasData: false, Identity.Cluster: var cluster }:
+                    var backup = await FindOwnBackupAsync(cluster, cancellationToken);
+
+                    // The peers may have elected a leader and begun that backup since they were asked.
+                    facts = facts with { Backup = backup, Peers = backup == BackupLead.Newer ? PeerVerdict.Unasked : facts.Peers };
+                    break;
                 case (StartStep.ReadBackup, _):
                     Newer = await BackupCatchUp.ReadAsync(options, directory.BackupTimelines, log, time, logger);
                     facts = facts with { Backup = Newer.Lead, Evidence = [Newer.Problem ?? ""] };
@@ -67,7 +73,7 @@ internal sealed class StartPlanner(
         }
     }
 
-    private StartFacts ReadFacts(StoredMembership? stored, PersistedRaftState log) => new()
+    private StartFacts ReadFacts(StoredMembership? stored) => new()
     {
         HasData = stored is not null,
         Identity = stored?.Identity,
@@ -77,28 +83,38 @@ internal sealed class StartPlanner(
         LastForcing = directory.Markers.WasForcedDespiteQuorum ? Forcing.DespiteQuorum
             : directory.Startup.WasForced ? Forcing.UnlessQuorum
             : Forcing.None,
-        HasForced = directory.BackupTimelines.ReadForcedIndex() > 0,
         HasPeers = stored is { PeerUrls.Count: > 0 },
-        IsOneOfTwoVoters = options.ForceNewCluster && stored is not null && IsOneOfTwoVoters(stored, log),
         IsStandby = stored is { Self.IsLearner: true },
         Peers = PeerVerdict.Unasked,
         Backup = BackupLead.Unread,
     };
 
-    /// <summary>A change after the commit index may have added a third voter, or removed this one.</summary>
-    private static bool IsOneOfTwoVoters(StoredMembership stored, PersistedRaftState log) =>
-        stored.Self is { IsLearner: false } && stored.View.Members.Values.Count(static member => !member.IsLearner) == 2
-        && log.Entries.Where(entry => entry.Type == EntryType.ConfChange && entry.Index > log.HardState.Commit)
-            .Select(static entry => DecodedEntry.Guard(entry, static entry => ConfChangeCodec.Decode(entry.Data.Span)))
-            .All(change => change.Type != ConfChangeType.AddMember && change.Member != stored.Identity.Member);
+    /// <summary>An object store that is down must not keep a new cluster from starting.</summary>
+    private async Task<BackupLead> FindOwnBackupAsync(ClusterId cluster, CancellationToken cancellationToken)
+    {
+        if (options.Archive is not { } archive)
+        {
+            return BackupLead.None;
+        }
+
+        try
+        {
+            return await options.Threads.CallAsync(() =>
+            {
+                using var store = ArchiveStore.Open(archive, time);
+                return store.ListBases().Any(name => name.Chain.Cluster == cluster.Value) ? BackupLead.Newer : BackupLead.None;
+            }).WaitAsync(BackupTimeout, time, cancellationToken);
+        }
+        catch (Exception failure) when (failure is IOException or TimeoutException)
+        {
+            MemberLog.BootstrapsWithoutBackup(logger, failure.Message);
+            return BackupLead.None;
+        }
+    }
 
     private Task WaitAsync(StartFacts facts, CancellationToken cancellationToken)
     {
-        if (_waitingSince is null && facts.HasData)
-        {
-            MemberLog.WaitsBeforeForcingAgain(logger);
-        }
-        else if (_waitingSince is null)
+        if (_waitingSince is null)
         {
             MemberLog.WaitsBesideOtherCluster(logger, facts.Evidence[0]);
         }
@@ -128,6 +144,7 @@ internal sealed class StartPlanner(
             Peers = verdict,
             Evidence = [.. peers.Select(static peer => peer.PeerUrls[0]).Order(StringComparer.Ordinal)],
             MayPeersReturn = IsWaiting && !probe.HasPeerOfSameCluster,
+            IsClusterRunning = options.Archive is not null && await probe.IsClusterRunningAsync(),
         };
     }
 
@@ -151,7 +168,6 @@ internal sealed class StartPlanner(
                 : responses.Clusters.Any(cluster => cluster.Id != stored.Identity.Cluster) ? PeerVerdict.OtherCluster
                 : PeerVerdict.None,
             Evidence = [.. running.Select(static member => member.Name is "" ? $"{member.Id}" : member.Name).Order(StringComparer.Ordinal)],
-            MayPeersReturn = _waitingSince is null || IsWaiting,
             MayBeCopy = !pointsHere,
             IsCopy = !(pointsHere || own.MatchWildcard(urls))
                 || (self is not null && (await probe.AskAsync(urls)).Of(stored.Identity.Cluster).HasAny(urls)),

@@ -73,6 +73,13 @@ public static class StartTable
             "--restore-at finds no backup there. Correct the URL, or leave the flag out to start empty"),
         { IsPod: true, Backup: BackupLead.Newer } => (StartStep.Refuse,
             "no pod has data, but the backup has. Set --restore-at, or another --backup-url to start without it"),
+
+        // A late initial member finds the backup that its running peers have begun.
+        { Backup: BackupLead.Unread, IsClusterRunning: false } => (StartStep.ReadBackup, null),
+        { Backup: BackupLead.Newer, IsClusterRunning: false } => (StartStep.Refuse,
+            $"{facts.DataDirectory} is empty, but the backup has data of cluster {facts.Identity?.Cluster}. Mount the disk, start a member "
+            + "that has the data, or let \"netcdctl recover\" give the steps. To start without that data, set a new "
+            + "--initial-cluster-token, or another --backup-url."),
         _ => (StartStep.Bootstrap, null),
     };
 
@@ -80,10 +87,6 @@ public static class StartTable
     {
         { Peers: PeerVerdict.Unasked, IsPod: false } => (StartStep.AskPeers, null),
         { IsCopy: true } or { MayBeCopy: true, HasPeers: false } => (StartStep.Force, null),
-
-        // The next failover, unless the peer only boots late. Among more voters, the silent ones may have a quorum and newer writes.
-        { Forcing: Forcing.DespiteQuorum, HasForced: true, IsOneOfTwoVoters: true, Peers: PeerVerdict.None } =>
-            (facts.MayPeersReturn ? StartStep.WaitAndAskPeers : StartStep.Force, null),
         { MayBeCopy: true } => RefuseForce(
             "it is left over, unless this is a copy of the member; nothing was changed. The member itself needs its peer URL in "
             + "--initial-advertise-peer-urls, and a copy an address of its own in --listen-peer-urls."),

@@ -13,6 +13,9 @@ namespace Netcd.Server.Compatibility.Peers;
 /// <param name="AuthDigest">The upper half of their digest, inverted while authentication is on.</param>
 internal readonly record struct StateSample(ulong Index, ulong Revision, ulong Leases, ulong V2Index, ulong AuthRevision, ulong AuthDigest)
 {
+    /// <summary>The part that describes the keys.</summary>
+    public string Keys => $"revision {Revision} and v2 index {V2Index} after entry {Index}";
+
     public static StateSample Of(ulong index, AppliedState state)
     {
         var auth = state.V3Store.Auth;

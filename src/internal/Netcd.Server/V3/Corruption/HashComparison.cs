@@ -8,6 +8,7 @@ using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Transport;
+using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.V3.Corruption;
 
@@ -33,14 +34,21 @@ internal sealed class HashComparison(
     /// <summary>etcd reads its whole database for a hash.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
-    private readonly ConcurrentDictionary<MemberId, (long Revision, bool Differs)> _results = new();
+    private readonly ConcurrentDictionary<MemberId, (long Revision, KeyComparison Keys)> _results = new();
     private readonly Dictionary<MemberId, long> _askedCompactions = [];
     private Dictionary<MemberId, int> _attemptsLeft = [];
     private DateTimeOffset? _scrubEnd = readScrubEnd();
+    private long _disputedRevision; // Where a peer has differed in this round; 0 if none has.
     private long _caughtUpRevision = long.MaxValue;
 
     /// <inheritdoc cref="CorruptionCheckOptions.AsksForComputedHashes"/>
     public required bool AsksForComputedHashes { get; init; }
+
+    /// <summary>Says whether the member needs a new result for every peer, to end its <see cref="OtherKeysGuard"/>.</summary>
+    public required Func<bool> ComparesAll { get; init; }
+
+    /// <summary>Whether the last round has found a difference. Thread-safe.</summary>
+    public bool HasClaims => Volatile.Read(ref _disputedRevision) > 0;
 
     /// <summary>The revision of the last result for each member that was compared. Thread-safe.</summary>
     public IEnumerable<(MemberId Member, long Revision)> Revisions => _results
@@ -52,7 +60,10 @@ internal sealed class HashComparison(
     private MemberRecord? OwnRecord => membership.Current.Members.GetValueOrDefault(membership.Id);
 
     /// <inheritdoc cref="StateComparison.Differs"/>
-    public bool? Differs(MemberId peer) => _results.TryGetValue(peer, out var last) ? last.Differs : null;
+    public bool? Differs(MemberId peer) => !KeysOf(peer)?.AreEqual;
+
+    /// <inheritdoc cref="StateComparison.KeysOf"/>
+    public KeyComparison? KeysOf(MemberId peer) => _results.GetValueOrDefault(peer).Keys;
 
     /// <summary>Notes that this member applies the later revisions itself. It may have copied the earlier ones. Thread-safe.</summary>
     public void OnCaughtUp() => Volatile.Write(ref _caughtUpRevision, store.CurrentRevision);
@@ -65,6 +76,7 @@ internal sealed class HashComparison(
             return;
         }
 
+        Volatile.Write(ref _disputedRevision, 0);
         var scrubEnd = readScrubEnd();
         if (scrubEnd != _scrubEnd)
         {
@@ -79,7 +91,7 @@ internal sealed class HashComparison(
             {
                 await CompareAsync(other, compaction, cancellationToken);
             }
-            else if (prober.IsEtcd(other.Id) || _results.GetValueOrDefault(other.Id).Differs)
+            else if (prober.IsEtcd(other.Id) || Differs(other.Id) == true || ComparesAll())
             {
                 if (isConnected && (AsksForComputedHashes || !prober.IsEtcd(other.Id)))
                 {
@@ -132,15 +144,26 @@ internal sealed class HashComparison(
             && await peers.FetchAsync(other, compaction.Revision, Timeout, cancellationToken) is { } theirs
             && theirs.Compacted == compaction.Previous)
         {
-            Report(other, compaction.Revision, Describe(ours, theirs.Hash));
+            Report(other, compaction.Revision, theirs, Describe(ours, theirs.Hash));
         }
     }
 
-    /// <summary>Lets the peer choose the revision, since it may not have reached this member's.</summary>
+    /// <summary>Prefers the revision at which another peer has differed, since only that shows whether the two agree.</summary>
     private async Task CompareAsync(MemberRecord other, CancellationToken cancellationToken)
     {
-        if (await peers.FetchAsync(other, revision: 0, Timeout, cancellationToken) is not { } theirs
-            || (theirs.Revision > store.CurrentRevision && !await tryCatchUp(cancellationToken)))
+        if (_disputedRevision > 0 && await peers.FetchAsync(other, _disputedRevision, Timeout, cancellationToken) is { } disputed)
+        {
+            await CompareAsync(other, disputed with { Revision = _disputedRevision }, cancellationToken);
+        }
+        else if (await peers.FetchAsync(other, revision: 0, Timeout, cancellationToken) is { } newest) // It may lack this member's.
+        {
+            await CompareAsync(other, newest, cancellationToken);
+        }
+    }
+
+    private async Task CompareAsync(MemberRecord other, RemoteHash theirs, CancellationToken cancellationToken)
+    {
+        if (theirs.Revision > store.CurrentRevision && !await tryCatchUp(cancellationToken))
         {
             return;
         }
@@ -148,19 +171,19 @@ internal sealed class HashComparison(
         var (hash, error) = await own.ComputeAsync(theirs.Revision, cancellationToken);
         if (hash is null && error == V3Error.FutureRevision)
         {
-            Report(other, theirs.Revision, $"this member has applied the same log and is at revision {store.CurrentRevision}");
+            Report(other, theirs.Revision, theirs, $"this member has applied the same log and is at revision {store.CurrentRevision}");
         }
         else if (hash is { } ours && ours.Compacted == theirs.Compacted)
         {
-            Report(other, theirs.Revision, Describe(ours.Hash, theirs.Hash));
+            Report(other, theirs.Revision, theirs, Describe(ours.Hash, theirs.Hash));
         }
     }
 
     private static string? Describe(uint ours, uint theirs) => ours == theirs ? null : $"hash {theirs} there, {ours} here";
 
-    private void Report(MemberRecord other, long revision, string? difference)
+    private void Report(MemberRecord other, long revision, RemoteHash theirs, string? difference)
     {
-        var hasAgreed = _results.TryGetValue(other.Id, out var last) && !last.Differs;
+        var hasAgreed = Differs(other.Id) == false;
         if (difference is not null)
         {
             MemberLog.KeysDiffer(logger, other.Id, other.Name, revision, difference);
@@ -172,6 +195,11 @@ internal sealed class HashComparison(
 
         _attemptsLeft.Remove(other.Id);
         record.Add(other.Id, revision, differs: difference is not null);
-        _results[other.Id] = (revision, difference is not null);
+        _results[other.Id] = (revision, difference is null ? KeyComparison.Equal
+            : KeyComparison.Different($"the hash {theirs.Hash} from revision {theirs.Compacted} to {revision}"));
+        if (difference is not null)
+        {
+            Volatile.Write(ref _disputedRevision, revision);
+        }
     }
 }

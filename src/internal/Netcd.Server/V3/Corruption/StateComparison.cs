@@ -22,10 +22,20 @@ internal sealed class StateComparison(
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
-    private readonly ConcurrentDictionary<MemberId, (ulong Index, bool Differs)> _results = new();
+    private readonly ConcurrentDictionary<MemberId, (ulong Index, bool Differs, KeyComparison Keys)> _results = new();
 
     /// <summary>Whether a peer differed at the last comparison; null if there was none. Thread-safe.</summary>
     public bool? Differs(MemberId peer) => _results.TryGetValue(peer, out var last) ? last.Differs : null;
+
+    /// <summary>Whether the keys of a peer differed at its last comparison. Thread-safe.</summary>
+    public bool HasClaims
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>Returns what the last comparison says of a peer's keys; null if there was none. Thread-safe.</summary>
+    public KeyComparison? KeysOf(MemberId peer) => _results.GetValueOrDefault(peer).Keys;
 
     /// <summary>Runs one round. A peer that is down keeps its last result.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -41,6 +51,8 @@ internal sealed class StateComparison(
                 _results.TryRemove(peer.Id, out _); // It was rolled back, so no later round could end the report.
             }
         }
+
+        HasClaims = _results.Values.Any(static result => result.Keys.Claims.Count > 0);
     }
 
     private async Task CompareAsync(MemberRecord peer, CancellationToken cancellationToken)
@@ -51,28 +63,34 @@ internal sealed class StateComparison(
             return;
         }
 
-        var ours = own.Read().Find(sample => theirs.Exists(other => other.Index == sample.Index));
+        var common = own.Read().Join(theirs, static one => one.Index, static one => one.Index, ValueTuple.Create).ToList();
+        var (ours, matching) = common.FirstOrDefault();
 
         // After a read index, this member has all that the peer had. Unless the majority has lost entries, as with old disk images.
         if (ours.Index != newest.Index && IsAhead(newest) && await tryCatchUp(cancellationToken) && IsAhead(newest))
         {
-            Report(peer, newest.Index, $"revision {newest.Revision} there, {store.CurrentRevision} here after all committed entries");
+            var difference = $"revision {newest.Revision} there, {store.CurrentRevision} here after all committed entries";
+            Report(peer, newest.Index, difference, KeyComparison.Different());
         }
         else if (ours.Index > 0)
         {
-            var difference = ours.FindDifference(theirs.Find(other => other.Index == ours.Index));
+            var difference = ours.FindDifference(matching);
 
             // An old sample may be from before the difference, and must not end its report.
             if (difference is not null || ours.Index == newest.Index || ours.Index >= _results.GetValueOrDefault(peer.Id).Index)
             {
-                Report(peer, ours.Index, difference);
+                // Busy peers have different newest samples in common with this member, so each that differs is a claim.
+                var claims = from pair in common where pair.Item1.Keys != pair.Item2.Keys select pair.Item2.Keys;
+                var keys = ours.Keys == matching.Keys ? KeyComparison.Equal
+                    : KeyComparison.Different(await statuses.IsForeignAsync(peer, Timeout) ? [] : claims);
+                Report(peer, ours.Index, difference, keys);
             }
         }
     }
 
     private bool IsAhead(StateSample theirs) => theirs.Revision > (ulong)store.CurrentRevision;
 
-    private void Report(MemberRecord peer, ulong index, string? difference)
+    private void Report(MemberRecord peer, ulong index, string? difference, KeyComparison keys)
     {
         var hasDiffered = Differs(peer.Id) == true;
         if (difference is not null && !hasDiffered)
@@ -84,6 +102,6 @@ internal sealed class StateComparison(
             MemberLog.StateAgreesAgain(logger, peer.Id, peer.Name, index);
         }
 
-        _results[peer.Id] = (index, difference is not null);
+        _results[peer.Id] = (index, difference is not null, keys);
     }
 }

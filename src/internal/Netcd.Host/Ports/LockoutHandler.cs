@@ -3,13 +3,13 @@ using Netcd.Server.Driver;
 
 namespace Netcd.Host.Ports;
 
-/// <summary>Resets the connection of a client's request while the guard is active. Probes and an operator's requests pass.</summary>
+/// <summary>Resets the connection of a client's request during a lockout. Probes and an operator's requests pass.</summary>
 /// <remarks>Patroni stays with a member that responds, whatever the status.</remarks>
-internal sealed class FullDiskHandler(IHttpHandler api, FullDiskGuard guard) : IHttpHandler
+internal sealed class LockoutHandler(IHttpHandler api, ClientLockout lockout) : IHttpHandler
 {
     public ValueTask HandleAsync(HttpExchange exchange)
     {
-        if (!guard.IsActive || !IsOfClient(exchange.Path))
+        if (!lockout.IsActive || !IsOfClient(exchange.Path))
         {
             return api.HandleAsync(exchange);
         }

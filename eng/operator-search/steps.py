@@ -40,7 +40,6 @@ class Procedure:
     tried: Machines
     may_lose: Machines = ()  # They start empty while no member that knows their cluster runs, so they cannot know of any write.
     has_silent_voter: bool = False  # It could have newer writes, for which etcd does not wait.
-
     must_serve: bool = False  # The manual promises it, whatever the other programs do.
     is_remedy: bool = False  # It is taken even if the procedure before has left machines that do not serve.
 

@@ -37,7 +37,6 @@ def find_fault(procedure: Procedure, outcomes: dict[str, Outcome]) -> str | None
         return "it does not serve, although the manual says so"
     for name, other in outcomes.items():
         is_unsafe = other.losing or other.mixing or (name == "etcd" and procedure.has_silent_voter)
-        wanted = min(len(other.serving), 1) if procedure.may_force_again else len(other.serving)
-        if not is_unsafe and len(tested.serving) < wanted:
+        if not is_unsafe and len(tested.serving) < len(other.serving):
             return f"it serves at fewer machines than {'etcd' if name == 'etcd' else 'the release'}"
     return None

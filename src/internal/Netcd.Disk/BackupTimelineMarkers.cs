@@ -12,6 +12,7 @@ public sealed class BackupTimelineMarkers
     private const string ForcedPrefix = "backup-after-";
     private const string TagPrefix = "backup-tag-";
     private const string ParentPrefix = "parent-";
+    private const string DismissedPrefix = "dismissed-";
     private const string KeyName = "had-backup-key";
 
     private readonly IFileSystem _fileSystem;
@@ -43,7 +44,7 @@ public sealed class BackupTimelineMarkers
     public ParentTimeline? ReadParent() => List(ParentPrefix).LastOrDefault()?.Split('-') is [_, var history, var termText, var indexText]
         && ulong.TryParse(termText, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var term)
         && ulong.TryParse(indexText, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var index)
-            ? new ParentTimeline(history, new EntryId(term, index))
+            ? new ParentTimeline(history, new EntryId(term, index)) { IsDismissed = Marker(DismissedPrefix + history).IsSet }
             : null;
 
     public void SetParent(ParentTimeline parent)
@@ -53,6 +54,7 @@ public sealed class BackupTimelineMarkers
             Marker(name).Set(value: false);
         }
 
+        Marker(DismissedPrefix + parent.History).Set(parent.IsDismissed);
         Marker($"{ParentPrefix}{parent.History}-{parent.Last.Term:x16}-{parent.Last.Index:x16}").Set(value: true);
     }
 
@@ -107,4 +109,8 @@ public sealed class BackupTimelineMarkers
 /// <summary>The timeline from which a forced or restored cluster has its data.</summary>
 /// <param name="History">Its ID.</param>
 /// <param name="Last">The last entry that the cluster has of it.</param>
-public sealed record ParentTimeline(string History, EntryId Last);
+public sealed record ParentTimeline(string History, EntryId Last)
+{
+    /// <summary>Whether the operator has chosen that entry, and so given up the timeline's later writes.</summary>
+    public bool IsDismissed { get; init; }
+}

@@ -63,6 +63,7 @@ public sealed class V3Components
             shared.State.V3Store, shared.Membership, () => MayCompareCompactions(shared), MvccCounters, options.Threads, clock);
         var peers = new PeerHashes(shared.Membership, shared.Inquiry) { IsForeign = shared.PeerStatuses.IsForeignAsync };
         Sampler = new StateSampler(shared.Node, shared.State);
+        var states = new StateComparison(Sampler, shared.Mixed.Prober, shared.PeerStatuses, Store, TryCatchUpAsync, shared.Logger);
         var hashes = new HashComparison(
             shared.Membership, shared.Mixed.Prober, shared.Peers, shared.State.V3Store, Hashes, peers,
             () => shared.Scrubber.Status.LastEnd, TryCatchUpAsync,
@@ -70,9 +71,8 @@ public sealed class V3Components
             shared.Logger)
         {
             AsksForComputedHashes = options.CorruptionChecks.AsksForComputedHashes,
-            ComparesAll = () => shared.Lockout.HasOtherKeys,
+            ComparesAll = () => shared.Lockout.HasOtherKeys || states.HasClaims,
         };
-        var states = new StateComparison(Sampler, shared.Mixed.Prober, shared.PeerStatuses, Store, TryCatchUpAsync, shared.Logger);
         OtherKeys = new OtherKeysGuard(shared, hashes, states);
         Corruption = new CorruptionMonitor(
             options.CorruptionChecks,

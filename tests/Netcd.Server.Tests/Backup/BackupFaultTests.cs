@@ -177,7 +177,7 @@ public sealed class BackupFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_later_history_is_chosen_only_until_an_earlier_one_writes_again()
+    public async Task Of_two_histories_that_were_written_at_the_same_time_none_is_chosen_until_one_is_dismissed()
     {
         await using var original = await ArchivedCluster.StartAsync(Archive, static options => options, "a");
         await PutAndWaitAsync(original, "original");
@@ -197,6 +197,12 @@ public sealed class BackupFaultTests : IDisposable
 
         original.Cluster.Clock.Jump(TimeSpan.FromHours(1));
         await PutAndWaitAsync(original, "later");
+
+        Assert.Contains("archive dismiss", Assert.Throws<ArchiveException>(() => Choose(new())).Message, StringComparison.Ordinal);
+        Assert.Throws<ArchiveException>(() => Choose(new() { Time = duringDrill }));
+        Assert.Equal(own, Choose(new() { Time = duringDrill - TimeSpan.FromMinutes(5) }));
+
+        new LeftTimelines(original.Store).Dismiss(original.Store.ListBases().First(name => name.Chain != own).Chain.TimelineId);
 
         Assert.Equal(own, Choose(new()));
         Assert.Equal(own, Choose(new() { Time = duringDrill }));

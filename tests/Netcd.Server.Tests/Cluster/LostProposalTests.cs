@@ -67,8 +67,8 @@ public sealed class LostProposalTests
 
         for (var tick = 0; tick < 3; tick++)
         {
-            await run.Cluster.TickAsync(1);
             run.Cluster.Clock.Jump(TimeSpan.FromMilliseconds(500));
+            await run.Cluster.SettleAsync();
         }
 
         Assert.True(second.IsCompleted && first.IsCompleted && await transfer);

@@ -173,11 +173,12 @@ public sealed class StateComparisonTests : IAsyncLifetime, IDisposable
         Assert.False((await _cluster.RestartAsync("c")).Lockout.IsActive);
     }
 
-    [Fact]
-    public async Task Members_with_three_different_states_all_keep_serving()
+    [Theory]
+    [InlineData("a", "b", "c")]
+    [InlineData("b", "c", "c")] // Their revisions differ.
+    public async Task Members_with_three_different_states_all_keep_serving(params string[] written)
     {
-        await CorruptionCheckTests.DivergeAsync(_cluster, static member => $"{member.Id}");
-        CorruptionCheckTests.WriteAround(_cluster["c"], "extra");
+        Array.ForEach(written, name => CorruptionCheckTests.WriteAround(_cluster[name], name));
         await PutAsync("v", count: 1);
 
         await ScrubAsync();

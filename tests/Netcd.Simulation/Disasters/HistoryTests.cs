@@ -1,3 +1,4 @@
+using System.Text;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Server.Logging;
 using Netcd.Simulation.Running;
@@ -46,6 +47,31 @@ public sealed class HistoryTests
         Hosts.ForEach(host => host.TurnOff(restored[host.Number]));
         Start(0, 1, 2);
         Assert.True(DisasterCluster.Has(_cluster.Leader, "new3"));
+    }
+
+    [Fact]
+    public void A_majority_that_was_reset_to_old_images_is_a_fork_for_recover_and_locks_out_only_the_third_member()
+    {
+        var images = _cluster.CopyDisks();
+        Start(1, 2, 0);
+        _cluster.Write("lost");
+        _cluster.Pass(seconds: 1);
+        var term = _cluster.Leader.Progress.Term;
+        Hosts[0].TurnOff(disk: null);
+        Hosts[1..].ForEach(host => host.TurnOff(images[host.Number]));
+        Start(1, 2);
+        Enumerable.Range(0, 40).ToList().ForEach(number => _cluster.Write($"other{number}"));
+        Assert.Equal(term, _cluster.Leader.Progress.Term);
+
+        var reports = _cluster.CopyDisks().Select(static disk => Encoding.UTF8.GetBytes(StartTests.ReadCopy(disk).ToReport()));
+        Assert.Equal(
+            RecoveryVerdict.Fork,
+            RecoveryPlan.Of([.. reports.Select(static report => SurvivingCopy.Parse(new MemoryStream(report))!)], wanted: null).Verdict);
+
+        Start(0);
+        _cluster.Pass(seconds: 60);
+        Assert.Equal([true, false, false], Hosts.Select(static host => host.Member!.Lockout.IsActive));
+        Assert.Contains("lost", KeysOf(0));
     }
 
     [Fact]

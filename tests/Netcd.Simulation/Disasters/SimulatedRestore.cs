@@ -70,7 +70,7 @@ internal static class SimulatedRestore
         {
             using var snapshot = SavedSnapshot.Open(db, source);
             var empty = SavedSnapshot.LogFor(members.Count);
-            return Write(LogReplay.RunV2(empty, nowNs: 0), empty, new V3Data(snapshot.BucketsToRestore(), Entries: []), parent: null);
+            return Write(LogReplay.RunV2(empty, nowNs: 0), empty, snapshot.DataToRestore(), parent: null);
         }
 
         if (plan.Source.IsDamaged)

@@ -69,7 +69,7 @@ public sealed class StartTests
     [InlineData(true)]
     public void A_quorum_founds_a_new_cluster_at_an_old_URL(bool isStoreDown)
     {
-        var cluster = Boot(Wiped, Wiped, Wiped);
+        var cluster = isStoreDown ? Boot(Wiped, Wiped, Wiped) : BootWithNewToken();
         cluster.Bucket!.IsDown = isStoreDown;
 
         Start(cluster, 0, 1);
@@ -435,7 +435,7 @@ public sealed class StartTests
     }
 
     [Fact]
-    public void One_of_two_voters_that_insists_forces_a_new_cluster_at_each_failover()
+    public void One_of_two_voters_with_leftover_flags_waits_for_the_other_however_late_that_boots()
     {
         var cluster = Boot(Current, Wiped, Gone, Gone);
         Force(cluster, 0, insists: true);
@@ -444,47 +444,12 @@ public sealed class StartTests
         cluster.Hosts.ForEach(static host => host.CutPower(CrashKind.LoseUnsynced));
 
         Start(cluster, 0);
-
-        Assert.Single(cluster.Leader.Cluster.Members);
-        Assert.True(DisasterCluster.Has(cluster.Leader, "last"));
-    }
-
-    [Fact]
-    public void One_of_two_voters_does_not_insist_beside_a_peer_that_was_recovered_without_it()
-    {
-        var cluster = Boot(Current, Wiped, Gone, Gone);
-        Force(cluster, 0, insists: true);
-        cluster.Rejoin(cluster.Hosts[1], asStandby: false);
-        cluster.Pass(seconds: 3);
-        var disks = cluster.CopyDisks();
-        var copy = ReadCopy(disks[1]);
-        var restored = SimulatedRestore.Run(RecoveryPlan.Of([copy], SurvivingBackup.None, copy, ["n0"]), disks, bucket: null, seed: 1);
-        cluster.Hosts[0].TurnOff(disk: null);
-        cluster.Hosts[1].TurnOff(restored[1]);
-
-        Start(cluster, 1, 0);
-        cluster.Pass(seconds: 20);
-
-        Assert.Equal(2, cluster.Hosts[0].Member!.Cluster.Members.Count);
-    }
-
-    [Fact]
-    public void One_of_two_voters_does_not_insist_if_its_log_may_have_added_a_third()
-    {
-        var cluster = Boot(Current, Wiped, Gone, Gone);
-        Force(cluster, 0, insists: true);
-        cluster.Rejoin(cluster.Hosts[1], asStandby: false);
-        cluster.Pass(seconds: 6);
-        var leader = cluster.Leader;
-        cluster.Hosts[1].Process!.FreezeUntil(cluster.Timeline.Now + TimeSpan.FromMinutes(10));
-        cluster.Hosts[0].Process!.Spawn(async () => await leader.Changes.AddAsync(["http://n2:2380"], isForced: true, default));
-        cluster.Pass(seconds: 6);
-        cluster.Hosts.ForEach(static host => host.CutPower(CrashKind.KillProcess));
-
-        Start(cluster, 0);
-        cluster.Pass(seconds: 20);
-
+        cluster.Pass(seconds: 60);
         Assert.Null(cluster.FindLeader());
+        Start(cluster, 1);
+
+        Assert.Equal(2, cluster.Leader.Cluster.Members.Count);
+        Assert.True(DisasterCluster.Has(cluster.Leader, "last"));
     }
 
     [Fact]
@@ -579,10 +544,39 @@ public sealed class StartTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)] // The first has bootstrapped while the object store was down, and has no leader.
+    public void Emptied_members_bootstrap_no_cluster_beside_its_backup(bool doesFirstRun)
+    {
+        var cluster = Boot(Wiped, Wiped, Current);
+        cluster.Bucket!.IsDown = doesFirstRun;
+        Start(cluster, 0);
+        cluster.Bucket.IsDown = false;
+
+        Start(cluster, 1);
+
+        Assert.Equal((doesFirstRun, false), (cluster.Hosts[0].Member is not null, cluster.Hosts[1].Member is not null));
+        Assert.Null(cluster.FindLeader());
+    }
+
+    [Fact]
+    public void An_initial_member_that_starts_late_joins_the_peers_that_have_begun_the_backup()
+    {
+        var cluster = BootWithNewToken();
+        Start(cluster, 0, 1);
+        cluster.Write("first");
+        cluster.AwaitBackup();
+
+        Start(cluster, 2);
+
+        cluster.Await("it to catch up", () => DisasterCluster.Has(cluster.Hosts[2].Member, "first"));
+    }
+
     [Fact]
     public void An_empty_cluster_reports_the_old_timeline_until_that_is_dismissed()
     {
-        var cluster = Boot(Wiped, Wiped, Wiped);
+        var cluster = BootWithNewToken();
         using var store = DisasterCluster.Open(cluster.Bucket!);
         var old = store.ListBases()[0].Chain.TimelineId;
         Start(cluster, 0, 1, 2);
@@ -688,6 +682,13 @@ public sealed class StartTests
     {
         cluster.Hosts[member].Options = cluster.Hosts[member].Options with { ForceNewCluster = true, ForceDespiteQuorum = insists };
         Start(cluster, member);
+    }
+
+    private DisasterCluster BootWithNewToken()
+    {
+        var cluster = Boot(Wiped, Wiped, Wiped);
+        cluster.Hosts.ForEach(static host => host.Options = host.Options with { InitialClusterToken = "new" });
+        return cluster;
     }
 
     private DisasterCluster BootBesideEmptied(MemberFate survivor, bool isStoreDown)

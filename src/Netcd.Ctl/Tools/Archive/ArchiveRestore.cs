@@ -29,16 +29,6 @@ internal static class ArchiveRestore
                 json.WriteString("history", timeline[0].Chain.TimelineId);
                 ArchiveCommands.WritePoint(json, point);
             });
-            if (!call.WantsJson && point.Id != timeline[^1].Last.Id)
-            {
-                // Scripts read the output, so this goes elsewhere. A dismissal counts only for the timelines that exist by then.
-                call.Console.Output.Flush();
-                call.Console.Errors.WriteLine(
-                    "Note: the backup has later writes, and a restored cluster that uses it warns that it lacks them. If you mean to "
-                    + "give them up, do not recover them. Once that cluster writes its backup, run: netcdctl archive dismiss "
-                    + $"{ArchiveFlags.QuoteLocation(call)} --history {timeline[0].Chain.TimelineId}");
-            }
-
             return Task.FromResult(ExitCode.Success);
         });
     }
@@ -51,16 +41,9 @@ internal static class ArchiveRestore
             throw ArchiveFlags.Error($"{path} exists. Nothing was changed. Move it away, or choose another --output-file");
         }
 
-        await RunAsync(call, path, (replay, bump, _) =>
-        {
-            var v3 = ReplayedKeyPasses.Count(replay.FreezeV3(), call.Console).Bump(bump, path, out var scratch);
-            using (scratch)
-            {
-                new DataCopy(
-                    SavedSnapshot.LogFor(members: 1), initialMembers: [], Dialect.Etcd34,
-                    v3 ?? throw ArchiveFlags.Error("--bump-revision leaves no revision for later writes"), v2Bump: 0).WriteSnapshot(path);
-            }
-        });
+        await RunAsync(call, path, (replay, bump, _) => ReplayedKeyPasses.Count(replay.FreezeV3(), call.Console).UseRaised(
+            bump, path,
+            v3 => new DataCopy(SavedSnapshot.LogFor(members: 1), initialMembers: [], Dialect.Etcd34, v3, v2Bump: 0).WriteSnapshot(path)));
         if (!call.WantsJson)
         {
             call.Console.Output.WriteLine(

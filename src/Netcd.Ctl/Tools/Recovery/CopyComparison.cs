@@ -1,6 +1,6 @@
 namespace Netcd.Ctl.Tools.Recovery;
 
-/// <summary>What a copy has of the entries that another one has committed. Like Raft, it goes by terms and indexes.</summary>
+/// <summary>What a copy has of the entries that another one has committed.</summary>
 /// <param name="Common">Both have the same entries up to this index, as far as they have entries (Raft §5.3).</param>
 /// <param name="IsFork">Whether they have committed different entries. Then neither is newer.</param>
 /// <param name="Missing">How many committed entries of the other one the copy may lack, in whole or in part.</param>
@@ -18,6 +18,11 @@ internal readonly record struct CopyComparison(ulong Common, bool IsFork, ulong 
         var common = (from own in copy.Runs join theirs in other.Runs on own.Term equals theirs.Term select Math.Min(own.Last, theirs.Last))
             .DefaultIfEmpty().Max();
         var isFork = CommitsLaterTerm(copy, other) || CommitsLaterTerm(other, copy);
+        if (other.Digests is { } digests && copy.Digests?.FindDifference(digests, common) is { } different)
+        {
+            // Two leaders have had that term, since a majority has forgotten the first.
+            (common, isFork) = (different - 1, isFork || different <= Math.Min(copy.Commit, other.Commit));
+        }
 
         // An entry after the commit index may be that of a deposed leader, so it counts only if the other log confirms it.
         var reach = isFork ? common : Math.Max(copy.Commit, common);

@@ -4,6 +4,7 @@ using Netcd.Ctl.Tools.Archive;
 using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Server.Backup;
+using Netcd.Server.Backup.Archive;
 using Netcd.Store.V2;
 
 namespace Netcd.Ctl.Tools.Recovery;
@@ -40,7 +41,7 @@ internal static class RestoreCommand
             RequireEmpty(target);
         }
 
-        var bump = isFromArchive ? 0 : BumpOf(call, dialect);
+        var bump = isFromArchive ? 0 : BumpOf(call);
         var cluster = new ClusterId(DataCopy.NewId());
         var isRecovery = call.Flags.Switch("recovery");
         var ignoresForce = isRecovery && members.Count > 1;
@@ -64,8 +65,7 @@ internal static class RestoreCommand
             }
             else if (snapshot is not null)
             {
-                var v3 = new V3Data(snapshot.BucketsToRestore(), Entries: []) { StorageVersion = snapshot.StorageVersion };
-                contents = Write(emptyLog, v3, v2: null, parent: null, [snapshot.DeriveClusterId()]);
+                contents = Write(emptyLog, snapshot.DataToRestore(), v2: null, parent: null, [snapshot.DeriveClusterId()]);
             }
             else
             {
@@ -73,7 +73,10 @@ internal static class RestoreCommand
                 {
                     bump = needed;
                     var v3 = withoutV3 ? V3Data.None : ReplayedKeyPasses.Count(replay.FreezeV3(), call.Console);
-                    Write(emptyLog, v3, replay.V2Store, replay.AsParent, clusters);
+
+                    // Who chooses a point gives up the later writes. A recovery names one only because the backup is damaged after it.
+                    var parent = replay.AsParent with { IsDismissed = ArchiveFlags.PointInTimeOf(call).IsChosen && !isRecovery };
+                    Write(emptyLog, v3, replay.V2Store, parent, clusters);
                 });
             }
         }
@@ -102,7 +105,7 @@ internal static class RestoreCommand
             (bump > 0 ? call.Console.Output : call.Console.Errors).WriteLine(bump > 0
                 ? $"Revisions and indexes are raised by {bump}, so every watcher has to list again."
                 : "Revisions and indexes go back to those of the backup, and a watcher that is still running misses writes without an "
-                    + "error. Restart all clients, or restore again with --bump-revision 1000000000 --mark-compacted.");
+                    + "error. Restart all clients, or restore again without --bump-revision 0.");
             if (contents is not null)
             {
                 call.Console.Output.WriteLine($"They have {contents}.");
@@ -119,13 +122,11 @@ internal static class RestoreCommand
                 throw Error("etcd 2.3 has no v3 keys: add --without-v3 to do without them, or leave out --dialect 2.3");
             }
 
-            LogReplay? replay = null;
-            try
+            V3Contents? counted = null;
+            v3.UseRaised(dialect == Dialect.Etcd23 ? 0 : bump, output, raised =>
             {
-                v3 = bump == 0 || dialect == Dialect.Etcd23 ? v3
-                    : v3.Bump(bump, output, out replay) ?? throw Error($"--bump-revision {bump} leaves no revision for later writes");
-                var counted = saved is null ? null : V3Contents.Read(v3.Buckets);
-                var copy = new DataCopy(v2 ?? DataCopy.ReplayV2(content), content, members, dialect, v3, v2Bump: bump)
+                counted = saved is null ? null : V3Contents.Read(raised.Buckets);
+                var copy = new DataCopy(v2 ?? DataCopy.ReplayV2(content), content, members, dialect, raised, v2Bump: bump)
                 {
                     Parent = parent,
                     RestoredFrom = restoredFrom,
@@ -135,12 +136,8 @@ internal static class RestoreCommand
                 step.Passes = SnapshotRestore.PassesPerMember * targets.Length;
                 copy.WriteTo(
                     [.. targets.Zip(members.Select(initialMember => new WalMetadata(initialMember.Id, cluster)))], static _ => { });
-                return counted;
-            }
-            finally
-            {
-                replay?.Dispose();
-            }
+            });
+            return counted;
         }
     }
 
@@ -168,13 +165,15 @@ internal static class RestoreCommand
             : [.. members.Select(member => member with { IsStandby = standbys.Contains(member.Name) })];
     }
 
-    private static ulong BumpOf(Invocation call, Dialect dialect) => call.Flags.Unsigned("bump-revision") switch
+    /// <summary>A raised revision is always marked as compacted, so <c>--mark-compacted</c> can only contradict it.</summary>
+    private static ulong BumpOf(Invocation call)
     {
-        var bump when bump > 0 != call.Flags.Switch("mark-compacted") =>
-            throw Error("give both --bump-revision and --mark-compacted, or neither"),
-        > 0 when dialect == Dialect.Etcd23 => throw Error("etcd 2.3 has no revisions: leave out --bump-revision, or --dialect 2.3"),
-        var bump => bump,
-    };
+        var bump = call.Flags.IsGiven("bump-revision") ? call.Flags.Unsigned("bump-revision") : RestoreBump.Margin;
+        return call.Flags.IsGiven("mark-compacted") && bump > 0 != call.Flags.Switch("mark-compacted")
+            ? throw Error("a raised revision is always marked as compacted, and no other is: leave out --mark-compacted")
+            : bump <= long.MaxValue ? bump
+            : throw Error($"--bump-revision {bump} leaves no revision for later writes");
+    }
 
     private static void RequireEmpty(DataDirectoryOptions target)
     {

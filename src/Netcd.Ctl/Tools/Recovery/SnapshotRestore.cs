@@ -27,7 +27,6 @@ internal static class SnapshotRestore
         var members = await RestoredCluster.ParseAsync(options);
         var identity = new WalMetadata(
             members.Single(member => member.Name == options.Name).Id, IdentityHash.OfCluster(members.Select(member => member.Id)));
-        LogReplay? replay = null;
         try
         {
             var target = TargetOf(options);
@@ -35,26 +34,22 @@ internal static class SnapshotRestore
                 ? SavedSnapshot.Open(options.File, SourceDirectory.FilesFor(console))
                 : throw V3Exit.Fail($"open {options.File}: no such file or directory");
             CheckHash(snapshot, options, console);
-            var v3 = new V3Data(snapshot.BucketsToRestore(), Entries: []) { StorageVersion = snapshot.StorageVersion };
-            v3 = options.BumpRevision == 0 ? v3 : v3.Bump(options.BumpRevision, target.Path, out replay)
-                ?? throw V3Exit.Usage($"--bump-revision {options.BumpRevision} leaves no revision for later writes");
-            var contents = V3Contents.Read(v3.Buckets);
-            var log = SavedSnapshot.LogFor(members.Count);
-            using var step = console.Progress.Begin("writing the member");
-            step.Passes = PassesPerMember;
-            new DataCopy(log, members, Dialect.Etcd34, v3, v2Bump: 0) { RestoredFrom = [snapshot.DeriveClusterId()] }
-                .WriteTo([(target, identity)], static _ => { });
-            console.Errors.WriteLine(
-                $"restored snapshot {options.File} to {target.Path}, as member {identity.Member} of cluster {identity.Cluster}: "
-                + $"{contents}. A snapshot has no v2 keys.");
+            snapshot.DataToRestore().UseRaised(options.BumpRevision, target.Path, v3 =>
+            {
+                var contents = V3Contents.Read(v3.Buckets);
+                var log = SavedSnapshot.LogFor(members.Count);
+                using var step = console.Progress.Begin("writing the member");
+                step.Passes = PassesPerMember;
+                new DataCopy(log, members, Dialect.Etcd34, v3, v2Bump: 0) { RestoredFrom = [snapshot.DeriveClusterId()] }
+                    .WriteTo([(target, identity)], static _ => { });
+                console.Errors.WriteLine(
+                    $"restored snapshot {options.File} to {target.Path}, as member {identity.Member} of cluster {identity.Cluster}: "
+                    + $"{contents}. A snapshot has no v2 keys.");
+            });
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
             throw V3Exit.Fail(problem.Message);
-        }
-        finally
-        {
-            replay?.Dispose();
         }
     }
 

@@ -44,6 +44,9 @@ internal sealed record SurvivingCopy(
     [JsonPropertyName("historyId")]
     public string? History { get; init; }
 
+    /// <summary>Null if it has no log, or its report has none.</summary>
+    public EntryDigests? Digests { get; init; }
+
     /// <summary>Null until it is counted, or if damage prevents that.</summary>
     public DataSummary? Contents { get; init; }
 
@@ -154,6 +157,7 @@ internal sealed record SurvivingCopy(
                     static entry => (entry.Id.Term, entry.Lost),
                     static (key, run) => new EntryRun(key.Term, run.First().Id.Index, run.Last().Id.Index)),
             ],
+            Digests = EntryDigests.Of(entries),
             Members = CopyMember.ListOf(view.Members.Values),
             Abstains = new DirectoryReader(files, options).Abstains,
             IsEtcd23 = view.Version is ['2', ..],
@@ -251,7 +255,7 @@ internal sealed record SurvivingCopy(
             snapshot.RequireValidHash();
         }
 
-        return DataSummary.Of(SavedSnapshot.LogFor(members: 1), new V3Data(snapshot.BucketsToRestore(), Entries: []), scratch);
+        return DataSummary.Of(SavedSnapshot.LogFor(members: 1), snapshot.DataToRestore(), scratch);
     }
 }
 

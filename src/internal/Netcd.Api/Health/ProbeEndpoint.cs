@@ -94,7 +94,9 @@ internal sealed class ProbeEndpoint
         _ => null,
     };
 
-    private static string? FindCorruption(Member member) => member.V3.AlarmNames.Contains("CORRUPT") ? "alarm activated: CORRUPT" : null;
+    private static string? FindCorruption(Member member) => member.V3.AlarmNames.Contains("CORRUPT") ? "alarm activated: CORRUPT"
+        : member.Lockout.HasOtherKeys ? "a quorum has other keys than this member"
+        : null;
 
     private static ValueTask<string?> CheckSerializableReadAsync(Member member) =>
         ValueTask.FromResult(member.Completion.IsCompleted ? "etcdserver: server stopped" : null);

@@ -75,6 +75,9 @@ public sealed class SavedSnapshot : IDisposable
         ];
     }
 
+    /// <summary>Returns those buckets as the data of a new cluster.</summary>
+    public V3Data DataToRestore() => new(BucketsToRestore(), Entries: []) { StorageVersion = StorageVersion };
+
     /// <summary>Returns the ID of a cluster that is bootstrapped with the file's members. The file does not name its cluster.</summary>
     public ClusterId DeriveClusterId()
     {

@@ -57,15 +57,21 @@ public sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList<E
         }
     }
 
-    /// <summary>Applies the entries, which may compare revisions, and then raises the revision.</summary>
-    /// <param name="bump">How much to raise it.</param>
+    /// <summary>Applies the entries, which may compare revisions, raises the revision, and passes the result on.</summary>
+    /// <param name="bump">How much to raise it. With 0, the data stays as it is.</param>
     /// <param name="target">Where the result is going. A scratch file lies near it.</param>
-    /// <param name="replay">What the result reads from. Dispose of it afterwards.</param>
-    /// <returns>Null if that leaves no revision for later writes.</returns>
-    public V3Data? Bump(ulong bump, string target, out LogReplay? replay)
+    /// <param name="use">Reads the result, which is valid only during this call.</param>
+    /// <exception cref="IOException">That leaves no revision for later writes.</exception>
+    public void UseRaised(ulong bump, string target, Action<V3Data> use)
     {
+        if (bump == 0)
+        {
+            use(this);
+            return;
+        }
+
         var (buckets, remaining) = (Buckets, new List<Entry>());
-        replay = Entries.Count == 0 && Buckets.Count > 0 ? null : LogReplay.Open(
+        using var replay = Entries.Count == 0 && Buckets.Count > 0 ? null : LogReplay.Open(
             target, v2Data: null, output => SnapshotBackend.Write(snapshotIndex: 1, BackendMembership.Empty, Buckets, output));
         if (replay is not null)
         {
@@ -83,7 +89,9 @@ public sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList<E
             buckets = [.. replay.FreezeBuckets().Where(static bucket => !IsOfUsers(bucket)), .. Buckets.Where(IsOfUsers)];
         }
 
-        return RevisionBump.Apply(buckets, bump) is { } bumped ? new V3Data(bumped, remaining) { StorageVersion = StorageVersion } : null;
+        var raised = RevisionBump.Apply(buckets, bump)
+            ?? throw new IOException($"--bump-revision {bump} leaves no revision for later writes");
+        use(new V3Data(raised, remaining) { StorageVersion = StorageVersion });
 
         static bool IsOfUsers(BucketSource bucket) => bucket.Name is MvccBuckets.Auth or MvccBuckets.Users or MvccBuckets.Roles;
     }

@@ -27,8 +27,9 @@ public sealed class LeftTimelines(ArchiveStore archive)
             Last: ArchiveSpan.TryRead(archive, [bases.Last()]) is [.., var span] ? span.Last : (ArchivePoint?)null)).ToList();
         var latest = ends.OrderBy(static end => end.Last?.TimeMs ?? end.TakenMs).TakeLast(1).Select(static end => end.History);
         string[] related = [.. latest.Union(ends.Select(static end => end.History).Where(id => id == timeline || id == parent?.History))];
-        var inherited = ends.Where(end => end.History == parent?.History && end.Last?.Id is { } last
-            && last.Index <= parent.Last.Index && last.Term <= parent.Last.Term).Select(static end => end.History);
+        var inherited = ends.Where(end => end.History == parent?.History && (parent.IsDismissed
+            || (end.Last?.Id is { } last && last.Index <= parent.Last.Index && last.Term <= parent.Last.Term)))
+            .Select(static end => end.History);
         var decided = new[] { timeline, parent?.History }.OfType<string>().SelectMany(ListNotes).ToList();
         return
         [
@@ -46,6 +47,11 @@ public sealed class LeftTimelines(ArchiveStore archive)
             Add(other, [timeline + DismissedSuffix]);
         }
     }
+
+    /// <summary>Returns the timelines that a person has dismissed.</summary>
+    public IReadOnlySet<string> ListDismissed() => archive.Objects.List(Folder, after: "")
+        .Where(static name => name.EndsWith(DismissedSuffix, StringComparison.Ordinal))
+        .Select(static name => name[(name.LastIndexOf('/') + 1)..^DismissedSuffix.Length]).ToHashSet();
 
     /// <summary>A bucket with a retention policy may refuse a second upload.</summary>
     internal void Add(string timeline, IReadOnlyList<string> notes)

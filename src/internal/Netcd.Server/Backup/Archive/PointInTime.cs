@@ -12,6 +12,9 @@ public sealed record PointInTime
     /// <summary>Whether a replay may stop before writes that could be older than <see cref="Time"/>, instead of refusing it.</summary>
     public bool MayBeEarly { get; init; }
 
+    /// <summary>Whether it is any other than the latest.</summary>
+    public bool IsChosen => Time is not null || Revision is not null || V2Index is not null;
+
     public override string ToString() => Time is { } time ? new ArchivePoint { TimeMs = time.ToUnixTimeMilliseconds() }.TimeText
         : Revision is { } revision ? $"revision {revision}"
         : V2Index is { } index ? $"v2 index {index}"
@@ -24,31 +27,33 @@ public sealed record PointInTime
     internal bool Follows(ArchivePoint point) => !IsBefore(point) && Revision != point.Revision && V2Index != point.V2Index;
 
     /// <summary>Reads the timeline that clients used at this time. Each restore begins one, so it is the newest that had begun.</summary>
-    /// <remarks>A clone or a restore drill begins one too. It has not replaced an older timeline that has outlived it.</remarks>
+    /// <remarks>A clone or a restore drill begins one too, while the original keeps writing. Only a person can tell those apart.</remarks>
     /// <param name="archive">The archive.</param>
     /// <param name="timelines">The bases of each timeline, oldest timeline first; at least one.</param>
     /// <returns>Its spans, which may no longer have this point in time.</returns>
+    /// <exception cref="ArchiveException">An older timeline has written beside that one, and neither is dismissed.</exception>
     public IReadOnlyList<ArchiveSpan> ChooseTimeline(ArchiveStore archive, IReadOnlyList<IEnumerable<BaseName>> timelines)
     {
-        var position = timelines.Count - 1;
-        var timeline = ArchiveSpan.Read(archive, timelines[position]);
-        while (position > 0 && BeginsLater(timeline))
+        var dismissed = new LeftTimelines(archive).ListDismissed();
+        var all = timelines.Select(bases => (Bases: bases, bases.First().Chain.TimelineId, Spans: ArchiveSpan.TryRead(archive, bases)));
+        var begun = all.Where((one, position) => position == 0 || !BeginsLater(one.Spans)).ToList();
+        var kept = begun.FindAll(one => !dismissed.Contains(one.TimelineId));
+        if (kept is [] || (begun.Exists(one => Lasts(one.Spans)) && !kept.Exists(one => Lasts(one.Spans))))
         {
-            timeline = ArchiveSpan.Read(archive, timelines[--position]);
+            kept = begun; // A dismissed timeline still has its own times.
         }
 
-        foreach (var older in timelines.Take(position).Select(bases => ArchiveSpan.TryRead(archive, bases)))
-        {
-            if (older is [.., var end] && end.Last.Time > timeline[^1].Last.Time && !end.Clocks.Doubts(end.Last.Id.Index)
-                && !BeginsLater(older))
-            {
-                timeline = older;
-            }
-        }
+        var newest = ArchiveSpan.Read(archive, kept[^1].Bases);
+        var rivals = kept[..^1].FindAll(older => older.Spans is [.., var end] && end.Last.Time > newest[0].HistoryStart);
+        return rivals is [] ? newest : throw new ArchiveException(
+            $"the histories {string.Join(", ", rivals.Select(static one => one.TimelineId))} and {kept[^1].TimelineId} were written at "
+            + "the same time, so one of them is of a copy. \"netcdctl archive list\" shows their times. Give up the copy's with "
+            + "\"netcdctl archive dismiss --history ID\"");
 
-        return timeline;
+        bool BeginsLater(IReadOnlyList<ArchiveSpan> spans) =>
+            spans is [var first, ..] && IsBefore(first.First) && Time < first.HistoryStart;
 
-        bool BeginsLater(IReadOnlyList<ArchiveSpan> spans) => IsBefore(spans[0].First) && Time < spans[0].HistoryStart;
+        bool Lasts(IReadOnlyList<ArchiveSpan> spans) => spans is [.., var end] && Time <= end.Last.Time;
     }
 
     /// <summary>Finds the span that has this point in time.</summary>

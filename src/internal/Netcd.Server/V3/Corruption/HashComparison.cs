@@ -44,7 +44,7 @@ internal sealed class HashComparison(
     /// <inheritdoc cref="CorruptionCheckOptions.AsksForComputedHashes"/>
     public required bool AsksForComputedHashes { get; init; }
 
-    /// <summary>Says whether the member needs a new result for every peer, to end its <see cref="OtherKeysGuard"/>.</summary>
+    /// <summary>Says whether the <see cref="OtherKeysGuard"/> needs a hash of every peer, whatever it runs.</summary>
     public required Func<bool> ComparesAll { get; init; }
 
     /// <summary>Whether the last round has found a difference. Thread-safe.</summary>
@@ -84,6 +84,7 @@ internal sealed class HashComparison(
             _attemptsLeft = membership.Current.Members.Keys.ToDictionary(static id => id, static _ => AttemptsPerScrub);
         }
 
+        var comparesAll = ComparesAll() || membership.Current.Members.Keys.Any(peer => Differs(peer) == true);
         foreach (var other in membership.Current.Members.Values.Where(other => other.Id != membership.Id))
         {
             var isConnected = transport.ActiveSince(other.Id) is not null;
@@ -91,7 +92,8 @@ internal sealed class HashComparison(
             {
                 await CompareAsync(other, compaction, cancellationToken);
             }
-            else if (prober.IsEtcd(other.Id) || Differs(other.Id) == true || ComparesAll())
+            else if (prober.IsEtcd(other.Id) || Differs(other.Id) == true
+                || (isConnected && comparesAll && !await peers.IsForeign(other, Timeout)))
             {
                 if (isConnected && (AsksForComputedHashes || !prober.IsEtcd(other.Id)))
                 {
@@ -148,14 +150,20 @@ internal sealed class HashComparison(
         }
     }
 
-    /// <summary>Prefers the revision at which another peer has differed, since only that shows whether the two agree.</summary>
+    /// <summary>Lets the peer choose the revision, since it may not have reached this member's.</summary>
     private async Task CompareAsync(MemberRecord other, CancellationToken cancellationToken)
     {
+        // Only the revision at which another peer has differed shows whether the two agree.
         if (_disputedRevision > 0 && await peers.FetchAsync(other, _disputedRevision, Timeout, cancellationToken) is { } disputed)
         {
             await CompareAsync(other, disputed with { Revision = _disputedRevision }, cancellationToken);
+            if (Differs(other.Id) == true || disputed.Revision == _disputedRevision)
+            {
+                return;
+            }
         }
-        else if (await peers.FetchAsync(other, revision: 0, Timeout, cancellationToken) is { } newest) // It may lack this member's.
+
+        if (await peers.FetchAsync(other, revision: 0, Timeout, cancellationToken) is { } newest)
         {
             await CompareAsync(other, newest, cancellationToken);
         }

@@ -5,6 +5,9 @@ internal interface IProviderOptions
 {
     bool Optional { get; }
 
+    /// <summary>Whether a missing v2 directory or an invalid value fails the start too.</summary>
+    bool IsStrict { get; }
+
     bool ReloadOnChange { get; }
 
     TimeSpan LoadTimeout { get; }

@@ -5,14 +5,17 @@ namespace Netcd.Extensions.Configuration;
 /// <summary>Options for loading configuration from v2 keys and for handling failures.</summary>
 public sealed class NetcdConfigurationOptions : IProviderOptions
 {
+    private bool? _optional;
+
     /// <summary>The client's connection options. Default: a member on this machine.</summary>
     public NetcdClientOptions Client { get; set; } = new();
 
     /// <summary>
-    /// Whether the application may start without these settings when no member responds, the cluster rejects the request, the keys do
-    /// not exist, or a value is invalid. Default true. If false, startup fails in these cases. Failures after startup never throw.
+    /// Whether the application may start without these settings when no member responds, or the cluster rejects the request. By default,
+    /// startup fails then, unless <see cref="LastGoodFile"/> has settings. If you set it to false, startup also fails when the directory
+    /// does not exist, or a value is invalid. Failures after startup never throw.
     /// </summary>
-    public bool Optional { get; set; } = true;
+    public bool Optional { get => _optional ?? false; set => _optional = value; }
 
     /// <summary>Whether to reload the settings when keys change. Default true.</summary>
     public bool ReloadOnChange { get; set; } = true;
@@ -34,4 +37,6 @@ public sealed class NetcdConfigurationOptions : IProviderOptions
     /// thread. Default null: failures are written to standard error, an outage once.
     /// </summary>
     public Action<Exception>? OnError { get; set; }
+
+    bool IProviderOptions.IsStrict => _optional == false;
 }

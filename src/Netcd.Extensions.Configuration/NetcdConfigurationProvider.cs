@@ -53,13 +53,13 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
             }
         }
 
-        if (failure is not null && Data.Count == 0 && !_options.Optional)
+        if (failure is not null && Data.Count == 0 && (values is null ? !_options.Optional : _options.IsStrict))
         {
             throw new InvalidOperationException(
                 $"There are no settings in {_reporter.Subject}, and they are not optional: {failure.Message}", failure);
         }
 
-        if (!_options.Optional && _settings.UnreadableKeys.ToList() is [_, ..] unreadable)
+        if (_options.IsStrict && _settings.UnreadableKeys.ToList() is [_, ..] unreadable)
         {
             throw new InvalidOperationException(
                 $"The settings in {_reporter.Subject} are not optional, and the value of {string.Join(", ", unreadable)} is not valid "

@@ -28,4 +28,6 @@ public sealed class NetcdV3ConfigurationOptions : IProviderOptions
 
     /// <inheritdoc cref="NetcdConfigurationOptions.OnError"/>
     public Action<Exception>? OnError { get; set; }
+
+    bool IProviderOptions.IsStrict => !Optional;
 }

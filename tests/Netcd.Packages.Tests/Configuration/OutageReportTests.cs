@@ -22,7 +22,7 @@ public sealed class OutageReportTests
         {
             var timeout = TimeSpan.FromMilliseconds(100);
             using var configuration = (ConfigurationRoot)new ConfigurationBuilder()
-                .AddNetcd("/two", options => options.Client = new NetcdClientOptions { Endpoints = cluster.Endpoints })
+                .AddNetcd("/two", options => (options.Client, options.Optional) = (new() { Endpoints = cluster.Endpoints }, true))
                 .AddNetcdV3("/three/", options =>
                 {
                     options.Client = new NetcdV3ClientOptions { Endpoints = cluster.Endpoints, RequestTimeout = 10 * timeout };

@@ -138,7 +138,7 @@ public sealed class ReloadTests
                 options.Client = ClientOf(cluster);
                 options.Format = ValueFormat.Json;
                 options.LastGoodFile = directory.Child("last.json");
-                options.ReloadOnChange = false;
+                (options.Optional, options.ReloadOnChange) = (true, false);
             }).Build();
             return configuration["Mail:From"];
         }
@@ -191,6 +191,18 @@ public sealed class ReloadTests
         {
             Assert.Contains("/nothing", Assert.Throws<InvalidOperationException>(builder.Build).Message, StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    public async Task By_default_the_directory_may_be_missing_but_a_member_must_respond()
+    {
+        await using var cluster = await NetcdTestCluster.StartAsync();
+        var builder = new ConfigurationBuilder().AddNetcd("/nothing", options => options.Client = ClientOf(cluster));
+        ((ConfigurationRoot)builder.Build()).Dispose();
+
+        await cluster.Members[0].StopAsync();
+
+        Assert.Contains("/nothing", Assert.Throws<InvalidOperationException>(builder.Build).Message, StringComparison.Ordinal);
     }
 
     private static NetcdClientOptions ClientOf(NetcdTestCluster cluster) => new() { Endpoints = cluster.Endpoints };

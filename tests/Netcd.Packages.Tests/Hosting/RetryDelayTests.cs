@@ -52,7 +52,7 @@ public sealed class RetryDelayTests
         };
         for (var i = 0; i < Crowd; i++)
         {
-            builder.AddNetcd("/app", options => (options.Client, options.OnError) = (client, static _ => { }));
+            builder.AddNetcd("/app", options => (options.Client, options.Optional, options.OnError) = (client, true, static _ => { }));
         }
 
         using var configuration = (ConfigurationRoot)builder.Build();

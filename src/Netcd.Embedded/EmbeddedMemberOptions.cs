@@ -64,8 +64,8 @@ public sealed class EmbeddedMemberOptions
 
     /// <summary>
     /// The limit for v3 keys with their old revisions (<c>--quota-backend-bytes</c>); negative for none. Zero, the default, means 2 GiB.
-    /// Near that limit or that of its memory, the member compacts the oldest revisions, whatever the retention. Writes fail only if
-    /// the current keys fill it.
+    /// Near that limit or that of its memory, a member without a retention compacts the oldest revisions. With a retention, it keeps
+    /// them, and writes fail until they have been compacted.
     /// </summary>
     public long QuotaBytes { get; set; }
 

@@ -45,7 +45,9 @@ internal static class HostOptionsMapping
             ElectionTimeout = options.ElectionTimeout,
             ServesV3 = options.EnableV3,
             CompactionRule = new CompactionRule(options.RetentionPeriod, options.RetentionRevisions),
-            CompactsNearQuota = options.EnableV3, // No operator watches an embedded member, to compact it.
+
+            // No operator watches an embedded member, to compact it. But a retention is a promise to watchers and readers.
+            CompactsNearQuota = options is { EnableV3: true, RetentionPeriod.Ticks: 0, RetentionRevisions: 0 },
             Repairs = true,
             QuotaBytes = options.QuotaBytes,
             WarningApplyDuration = options.WarningApplyDuration,

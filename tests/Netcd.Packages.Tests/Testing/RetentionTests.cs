@@ -24,6 +24,24 @@ public sealed class RetentionTests
         Assert.Empty((await cluster.V3Client.Maintenance.AlarmAsync(new AlarmRequest())).Alarms);
     }
 
+    [Theory]
+    [InlineData(60, 0)]
+    [InlineData(0, 1000)]
+    public async Task A_retention_keeps_its_revisions_although_they_fill_the_quota(int minutes, long revisions)
+    {
+        await using var cluster = await NetcdTestCluster.StartAsync(new NetcdTestClusterOptions
+        {
+            QuotaBytes = 2_000_000,
+            RetentionPeriod = TimeSpan.FromMinutes(minutes),
+            RetentionRevisions = revisions,
+        });
+
+        var failure = await Assert.ThrowsAsync<NetcdV3Exception>(() => PutAsync(cluster, times: 60));
+
+        Assert.Equal("etcdserver: mvcc: database space exceeded", failure.Message);
+        Assert.Single((await cluster.V3Client.ListAsync(V3KeyRange.Of("state"), new() { Revision = 2 })).Entries);
+    }
+
     [Fact]
     public async Task Current_keys_that_fill_the_quota_raise_the_alarm()
     {

@@ -18,7 +18,11 @@ internal static class Integrations
         var connectionString = $"{args[0]};CaFile={args[1]};CertFile={args[2]};KeyFile={args[3]}";
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings
         {
-            Args = [$"--ConnectionStrings:store={connectionString}", "--Netcd:store:RequestTimeout=00:01:00"],
+            Args =
+            [
+                $"--ConnectionStrings:store={connectionString}", "--Netcd:store:RequestTimeout=00:01:00",
+                "--Netcd:store:ConnectTimeout=", "--Netcd:store:InsecureSkipTlsVerify=", // The binder of .NET 8 refuses an empty value.
+            ],
         });
         builder.AddNetcdV3Client("store");
         builder.Services.AddHostedService(provider =>

@@ -101,7 +101,7 @@ public static class NetcdV3ClientServices
         {
             var settings = new NetcdV3ClientSettings { ConnectionString = builder.Configuration.GetConnectionString(name) };
 #pragma warning disable IL2026, IL3050 // Generated code replaces this call, but the generator of .NET 8 does not silence the warnings.
-            section.Bind(settings, static binder => binder.ErrorOnUnknownConfiguration = true);
+            new GivenSettings(section).Bind(settings, static binder => binder.ErrorOnUnknownConfiguration = true);
 #pragma warning restore IL2026, IL3050
 
             // The binder skips a single value for a list, but an environment variable is easier to set that way.

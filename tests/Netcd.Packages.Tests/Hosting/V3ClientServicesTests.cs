@@ -105,6 +105,25 @@ public sealed class V3ClientServicesTests
     }
 
     [Theory]
+    [InlineData("null")]
+    [InlineData("\"\"")]
+    public void An_empty_time_or_switch_is_not_given_but_an_empty_text_overrides_the_connection_string(string empty)
+    {
+        var builder = CreateBuilder($$"""
+            {
+              "ConnectionStrings": {"store": "http://127.0.0.1:1;User=a;Password=b;RequestTimeout=9s"},
+              "Netcd": {"store": {"requestTimeout": {{empty}}, "InsecureSkipTlsVerify": {{empty}}, "UserName": "", "Password": ""} }
+            }
+            """);
+        builder.AddNetcdV3Client("store");
+        using var host = builder.Build();
+
+        var options = host.Services.GetRequiredService<NetcdV3Client>().Options;
+
+        Assert.Equal((TimeSpan.FromSeconds(9), null, null), (options.RequestTimeout, options.UserName, options.Password));
+    }
+
+    [Theory]
     [InlineData("{}", "ndpoint")]
     [InlineData("""{"Netcd":{"store":{"Endpoints":["http://127.0.0.1:1"],"Pasword":"hidden"}}}""", "Pasword")]
     [InlineData("""{"Netcd":{"store":{"Endpoints":["http://127.0.0.1:1"],"RequestTimeout":"soon"}}}""", "RequestTimeout")]

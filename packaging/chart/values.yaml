@@ -81,7 +81,8 @@ avoidLeadership: []
 
 # Keeps all but the members from the peer port, which asks for no password. Policies add up: this one opens 2379 and 2381.
 networkPolicy:
-  enabled: false
+  # true or false. Default: on if there is a password and no TLS.
+  enabled: null
   # Who may reach these two, as in a policy's "from". Default: anybody.
   from: []
 

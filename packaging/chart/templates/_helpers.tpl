@@ -62,3 +62,12 @@ labels: {{- include "netcd.labels" . | nindent 2 }}
 {{- end -}}
 {{- toYaml $merged -}}
 {{- end }}
+
+{{/* Without TLS, only a policy keeps other pods from the peer port, through which they would bypass the password. */}}
+{{- define "netcd.hasNetworkPolicy" -}}
+{{- if kindIs "bool" .Values.networkPolicy.enabled -}}
+{{ ternary "true" "" .Values.networkPolicy.enabled }}
+{{- else if and .Values.auth.secretName (not (include "netcd.tlsSecret" .)) -}}
+true
+{{- end -}}
+{{- end }}

@@ -5,7 +5,7 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {{- include "netcd.selector" . | nindent 6 }}
-{{- if .Values.networkPolicy.enabled }}
+{{- if include "netcd.hasNetworkPolicy" . }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

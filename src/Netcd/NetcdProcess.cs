@@ -474,6 +474,7 @@ internal sealed class NetcdProcess : IDisposable
     private ApiOptions ApiOptions() => new()
     {
         CorsOrigins = [.. _settings.AllowedOrigins],
+        HostNames = [.. _settings.HostNames],
         CommandLine = [Environment.ProcessPath ?? "netcd", .. new FlagSet(EtcdFlags.All).MaskSecrets(_arguments)],
         ClientCertAuth = _settings.ClientTls.ClientCertAuth,
         ServesV2 = _settings.ServesV2,

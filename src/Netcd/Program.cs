@@ -8,6 +8,7 @@ using Netcd.Hosting;
 using Netcd.Logging;
 using Netcd.Platform;
 using Netcd.Platform.Windows;
+using Netcd.Server.Lifecycle;
 
 namespace Netcd;
 
@@ -54,7 +55,8 @@ internal static class Program
             return await ReportAsync(new CommandLine.Invalid(Syntax: [], [NoGrpcProxy]));
         }
 
-        switch (CommandLine.Read(args, EnvironmentVariables(), MemberOptionsFactory.MemberExists, DefaultRoutes.ListAddresses))
+        switch (CommandLine.Read(
+            args, EnvironmentVariables(), MemberOptionsFactory.MemberExists, DefaultRoutes.ListAddresses, ReleaseStamp.Read()))
         {
             case CommandLine.ShowHelp:
                 return await RawStandardStream.PrintAsync(HelpText.Full());

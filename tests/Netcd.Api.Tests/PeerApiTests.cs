@@ -19,6 +19,16 @@ public sealed class PeerApiTests
     }
 
     [Theory]
+    [InlineData("Origin: http://test")]
+    [InlineData("Accept-Language: en")]
+    public async Task No_web_page_is_served(string header)
+    {
+        await using var server = await ApiServer.StartAsync();
+
+        Assert.Equal(403, (await server.ConnectToPeerPort().SendAsync("GET", "/members", form: "", header)).Status);
+    }
+
+    [Theory]
     [InlineData("GET", "/version", 200)]
     [InlineData("POST", "/members", 405)]
     [InlineData("OPTIONS", "/version", 405)]

@@ -95,7 +95,7 @@ public sealed class RoutingTests
         var response = await server.SendAsync("GET", "/nowhere", form: "", headers);
 
         Assert.Equal(allowed, response["Access-Control-Allow-Origin"]);
-        Assert.Equal(404, response.Status);
+        Assert.Equal(allowed is null && origin.Length > 0 ? 403 : 404, response.Status);
     }
 
     [Fact]

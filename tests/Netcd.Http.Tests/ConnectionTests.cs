@@ -33,24 +33,6 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
-    public void A_trailer_follows_a_chunked_body_and_is_reset_for_the_next_request()
-    {
-        _client.Send("GET /trailer HTTP/1.1\r\nHost: a\r\n\r\n");
-        Assert.Equal(
-            "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nTrailer: X-End\r\nDate: D\r\nTransfer-Encoding: chunked\r\n\r\n"
-            + "3\r\none\r\n0\r\nX-End: here\r\n\r\n", _client.Receive());
-        _client.Send(Small);
-        Assert.Equal(SmallResponse, _client.Receive());
-    }
-
-    [Fact]
-    public void An_HTTP_1_0_client_gets_no_trailer()
-    {
-        _client.Send("GET /trailer HTTP/1.0\r\n\r\n");
-        Assert.EndsWith("\r\n\r\none", _client.Receive(), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void A_pipelined_request_is_not_served_while_the_previous_one_waits()
     {
         _client.Send("GET /wait HTTP/1.1\r\nHost: a\r\n\r\n");

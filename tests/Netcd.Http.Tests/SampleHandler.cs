@@ -44,10 +44,6 @@ internal sealed class SampleHandler : IHttpHandler
                 await exchange.FlushAsync();
                 await WaitForAbortAsync(exchange);
                 break;
-            case "/trailer":
-                exchange.AddTrailer("X-End"u8, "here"u8);
-                WriteText(exchange, "one");
-                break;
             case "/204":
                 exchange.StatusCode = 204;
                 break;

@@ -60,8 +60,7 @@ internal sealed class RightsCheck(ImmutableArray<string> openCalls, Version? rel
         if (settings.ServesV2)
         {
             yield return CheckFinding.Warning(
-                "a change of /v2/members will need a v3 user with the role root (give the script that login), and so will v2 writes if "
-                + $"v2 has no keys yet (give {EtcdFlags.EnableV2} to keep them open)");
+                "a change of /v2/members will need a v3 user with the role root (give the script that login)");
         }
 
         if (settings.ClientTls.ClientCertAuth)

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Netcd.Configuration;
 
-/// <summary>The CORS allow list: comma-separated origins. "*" or an empty list allows all.</summary>
+/// <summary>The CORS allow list: comma-separated origins. "*" allows all, and an empty list none.</summary>
 internal sealed class AllowedOrigins
 {
     private AllowedOrigins(string[] origins) => Origins = origins;
@@ -29,7 +29,7 @@ internal sealed class AllowedOrigins
             }
         }
 
-        value = new AllowedOrigins(origins.Length == 0 || origins.Contains("*") ? ["*"] : origins);
+        value = new AllowedOrigins(origins.Contains("*") ? ["*"] : origins);
         return true;
     }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using Netcd.Flags;
 using Netcd.Proxying;
+using Netcd.Raft;
 using Netcd.Rejoining;
 
 namespace Netcd.Configuration;
@@ -47,11 +48,13 @@ internal abstract record CommandLine
     /// <param name="variables">Its environment variables.</param>
     /// <param name="memberExists">Whether the data directory of the given settings already holds a member.</param>
     /// <param name="listRouteAddresses">Lists this machine's addresses on its default routes. Null stands for none.</param>
+    /// <param name="package">The release of etcd that this drop-in package replaces; null in netcd's own packages.</param>
     public static CommandLine Read(
         IReadOnlyList<string> arguments,
         IReadOnlyDictionary<string, string> variables,
         Predicate<NetcdSettings> memberExists,
-        Func<IReadOnlyList<IPAddress>>? listRouteAddresses = null)
+        Func<IReadOnlyList<IPAddress>>? listRouteAddresses = null,
+        ReportedVersion? package = null)
     {
         var command = arguments is ["config" or "check", ..] ? arguments[0] : null;
         var parsed = new FlagSet(EtcdFlags.All).Parse(command is null ? arguments : [.. arguments.Skip(1)]);
@@ -67,6 +70,11 @@ internal abstract record CommandLine
         }
 
         var given = ResolvedFlags.Resolve(parsed, environment);
+        if (package is not null)
+        {
+            given = given with { Flags = given.Flags.WithDefaults(new PackageDefaults(given.Flags, package)) };
+        }
+
         var settings = NetcdSettings.From(given.Flags);
         var exists = memberExists(settings);
         if (!exists && ProxyClusterFile.ShouldRunAsProxy(settings.DataDir, settings.Proxy.IsRequested))
@@ -95,7 +103,13 @@ internal abstract record CommandLine
             settings = settings with { ClientTls = settings.ClientTls.WithoutFiles() };
         }
 
-        given = given with { Notes = [.. given.Notes, .. AccessFlags.RootPasswordNotes(variables, settings)] };
+        string[] lost =
+        [
+            .. settings.RunsAsProxy ? [] : given.LostProtections, .. AccessFlags.BitnamiProtections(variables, given.Flags, settings),
+            .. TlsSettingsValidator.LostProtections(settings),
+        ];
+        given = given with { Notes = [.. given.Notes, .. lost.Select(static protection => new StartupNote(LogLevel.Warning, protection))] };
+        settings = settings with { Member = settings.Member with { LostProtections = [.. lost] } };
         var outcome = Check(parsed, given, settings, exists);
         return command switch
         {

@@ -64,7 +64,7 @@ internal static class EtcdFlags
         "enable-console", "false", FlagReaders.Boolean, "Also serve the web console on the client URLs, under /console/.");
 
     public static readonly Flag<AllowedOrigins> Cors = new(
-        "cors", "*", AllowedOrigins.Read, "Allowed CORS origins, separated by commas (* allows all).");
+        "cors", "", AllowedOrigins.Read, "Origins of the web pages that may use the API, separated by commas (* allows all).");
 
     public static readonly Flag<string> HostWhitelist = new(
         "host-whitelist", "*", FlagReaders.Text, "Allowed Host headers of requests without TLS, separated by commas (* allows all).");
@@ -93,7 +93,7 @@ internal static class EtcdFlags
     };
 
     public static readonly Flag<bool> StandbyLearners = new(
-        "standby-learners", "false", FlagReaders.Boolean,
+        "standby-learners", "true", FlagReaders.Boolean,
         "Keep the members of 'member add --learner' without a vote until 'member promote', as etcd does.");
 
     public static readonly Flag<bool> AvoidLeadership = new(
@@ -136,7 +136,7 @@ internal static class EtcdFlags
 
     public static readonly Flag<bool> EnableV2 = new(
         "enable-v2", "true", FlagReaders.Boolean,
-        "Serve etcd's v2 API; false returns 404 and keeps the data. If given, v3 authentication leaves an unused v2 API open.");
+        "Serve etcd's v2 API; false returns 404 and keeps the data. Unless it is given, v3 authentication closes v2 too.");
 
     public static readonly Flag<bool> Debug =
         new("debug", "false", FlagReaders.Boolean, "Log at level DEBUG; also prints the stack trace of a failure.");

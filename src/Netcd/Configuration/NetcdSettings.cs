@@ -2,6 +2,7 @@ using System.Net;
 using Netcd.Flags;
 using Netcd.Host.Ports;
 using Netcd.Host.Tls;
+using Netcd.Http.Routing;
 using Netcd.Logging;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Options;
@@ -91,6 +92,13 @@ internal sealed record NetcdSettings
 
     /// <summary>The allowed Host header values for plain HTTP requests; "*" allows all.</summary>
     public required IReadOnlyList<string> HostWhitelist { get; init; }
+
+    /// <summary>The host names that the operator has given to this server.</summary>
+    public IEnumerable<string> HostNames =>
+    [
+        .. ClientUrls.Concat(ConsoleUrls).Select(static url => url.Host), .. HostWhitelist,
+        .. Member.AdvertiseClientUrls.Select(OwnHostNames.NameOf),
+    ];
 
     /// <summary>"3.5", "3.4", "2.3", or null to use the data directory's dialect.</summary>
     public required string? Dialect { get; init; }

@@ -19,6 +19,9 @@ internal sealed record ResolvedFlags(
     IReadOnlyList<StartupNote> Notes,
     bool IsComplete)
 {
+    /// <summary>The protections that were asked for and cannot take effect. They stop the start of a new cluster.</summary>
+    public IReadOnlyList<string> LostProtections { get; init; } = [];
+
     public static ResolvedFlags Resolve(ParsedArguments arguments, ParsedEnvironment environment)
     {
         var flags = new FlagValues(arguments, environment);
@@ -32,7 +35,9 @@ internal sealed record ResolvedFlags(
         var fileFlags = new FlagValues(file);
         string[] problems = [.. file.Problems, .. file.Problems.Count == 0 ? AccessFlags.DroppedBy(fileFlags, path, flags) : []];
         return new ResolvedFlags(fileFlags, problems, file.Warnings, [.. ConfigFileNotes(path, arguments, environment)], file.IsComplete)
-            .WithFeatureGates(file);
+        {
+            LostProtections = [.. AccessFlags.ProtectionsDroppedBy(fileFlags, path, flags)],
+        }.WithFeatureGates(file);
     }
 
     private ResolvedFlags WithFeatureGates(params FlagSource[] sources)

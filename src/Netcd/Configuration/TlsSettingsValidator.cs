@@ -28,6 +28,39 @@ internal static class TlsSettingsValidator
         .. Notes(settings.PeerTls, settings.ListenPeerUrls, "peer"),
     ];
 
+    /// <summary>Finds the checks of certificates that were asked for and cannot take effect. etcd starts without them.</summary>
+    public static IEnumerable<string> LostProtections(NetcdSettings settings) =>
+    [
+        .. LostProtections(settings.ClientTls, settings.ClientUrls, "client"),
+        .. LostProtections(settings.PeerTls, settings.ListenPeerUrls, "peer"),
+    ];
+
+    private static IEnumerable<string> LostProtections(TlsSettings tls, IReadOnlyList<HostUrl> urls, string side)
+    {
+        var hasTls = urls.Any(static url => url.IsSecure);
+        foreach (var unenforced in hasTls ? [] : UnenforcedRestrictions(tls))
+        {
+            yield return unenforced; // With an https URL it stops every start.
+        }
+
+        if (tls is { UsesAutoTls: true, TrustedCaFile.Length: > 0 })
+        {
+            yield return $"{tls.NameOf(tls.Flags.TrustedCaFile)} does not restrict access: with {tls.NameOf(tls.Flags.AutoTls)} "
+                + $"no {side} is asked for a certificate (give {tls.Flags.CertFile} and {tls.Flags.KeyFile})";
+        }
+
+        if (tls.ClientCertAuth && !hasTls && urls.Count > 0)
+        {
+            yield return $"{tls.NameOf(tls.Flags.ClientCertAuth)} does not restrict access: no {side} URL is https, so nobody is asked for "
+                + "a certificate (listen at an https URL, or remove it)";
+        }
+        else if (tls is { ClientCertAuth: true, TrustedCaFile: "", CaFile: "" })
+        {
+            yield return $"{tls.NameOf(tls.Flags.ClientCertAuth)} without {tls.Flags.TrustedCaFile} accepts a certificate from any "
+                + $"authority that this machine trusts (name your CA's file in {tls.Flags.TrustedCaFile})";
+        }
+    }
+
     private static IEnumerable<string> VersionsAndSuites(TlsSettings tls)
     {
         var (min, max, suites) = (TlsFlags.MinVersion, TlsFlags.MaxVersion, TlsFlags.CipherSuites);
@@ -149,31 +182,11 @@ internal static class TlsSettingsValidator
             yield return new(LogLevel.Warning, $"ignoring {side} auto TLS since certs given");
         }
 
-        foreach (var unenforced in UnenforcedRestrictions(tls))
-        {
-            yield return new(LogLevel.Warning, unenforced); // Without an https URL; with one it stops the start.
-        }
-
-        if (tls is { UsesAutoTls: true, TrustedCaFile.Length: > 0 })
-        {
-            yield return new(
-                LogLevel.Warning,
-                $"{tls.NameOf(tls.Flags.TrustedCaFile)} does not restrict access: with {tls.NameOf(tls.Flags.AutoTls)} "
-                    + $"no {side} is asked for a certificate (give {tls.Flags.CertFile} and {tls.Flags.KeyFile})");
-        }
-
         if (tls.CaFile.Length > 0)
         {
             yield return new(
                 LogLevel.Warning, $"{tls.NameOf(tls.Flags.CaFile)} is deprecated: give {tls.Flags.TrustedCaFile} and "
                     + $"{tls.Flags.ClientCertAuth} instead");
-        }
-
-        if (tls is { ClientCertAuth: true, TrustedCaFile: "", CaFile: "" })
-        {
-            yield return new(
-                LogLevel.Warning, $"{tls.NameOf(tls.Flags.ClientCertAuth)} without {tls.Flags.TrustedCaFile}: certificates "
-                    + "are taken from the certificate authorities that this machine trusts");
         }
 
         foreach (var url in urls.Where(url => !url.IsSecure))

@@ -25,6 +25,8 @@ internal sealed class FlagValues(params IReadOnlyList<FlagSource> sources)
 
     public FlagValues OverriddenBy(FlagSource source) => new([source, .. sources]);
 
+    public FlagValues WithDefaults(FlagSource source) => new([.. sources, source]);
+
     /// <summary>Returns an error for each invalid value of flags that are <see cref="Flag.IsCheckedLate"/>.</summary>
     public IEnumerable<string> LateProblems(params IEnumerable<Flag> flags) =>
         from flag in flags

@@ -26,8 +26,10 @@ internal static class ForwardedRequest
         for (var i = 0; i < exchange.HeaderCount; i++)
         {
             var name = Encoding.ASCII.GetString(exchange.HeaderNameAt(i));
+
+            // The proxy has admitted the page by its own --cors, so the member must not judge it by Origin and Accept-Language again.
             if (!HopByHopHeaders.Contains(name) && name.ToUpperInvariant() is not ("HOST"
-                or "CONTENT-LENGTH" or "EXPECT" or "X-FORWARDED-FOR"))
+                or "CONTENT-LENGTH" or "EXPECT" or "X-FORWARDED-FOR" or "ORIGIN" or "ACCEPT-LANGUAGE"))
             {
                 var value = Encoding.Latin1.GetString(exchange.HeaderValueAt(i));
                 _ = request.Headers.TryAddWithoutValidation(name, value) || body?.Headers.TryAddWithoutValidation(name, value) is true;

@@ -40,7 +40,7 @@ internal sealed class ProxyApi(Forwarder forwarder, ProxyEndpoints endpoints, Pr
 
     private ValueTask RouteAsync(HttpExchange exchange)
     {
-        if (exchange.Method == RequestMethod.Options)
+        if (exchange.Method == RequestMethod.Options || cors.TryReject(exchange))
         {
             return ValueTask.CompletedTask;
         }

@@ -36,7 +36,7 @@ internal sealed class ProxyServer : IDisposable
             peerUrls, _inquiry, endpoints, file, settings.Proxy.RefreshInterval, TimeProvider.System, main);
         var forwarder = new Forwarder(endpoints, _members, settings.Proxy, metrics, TimeProvider.System, logger);
         Clients = new ProxyApi(
-            forwarder, endpoints, metrics, new Cors([.. settings.AllowedOrigins]), settings.Proxy.IsReadOnly);
+            forwarder, endpoints, metrics, new Cors([.. settings.AllowedOrigins], settings.HostNames), settings.Proxy.IsReadOnly);
         Metrics = new ProxyMetricsApi(Clients);
         _endpoints = endpoints;
     }

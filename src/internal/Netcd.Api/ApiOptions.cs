@@ -8,11 +8,11 @@ namespace Netcd.Api;
 /// <summary>Options of the client API. Immutable.</summary>
 public sealed record ApiOptions
 {
-    /// <summary>
-    /// The origins that get CORS headers (<c>--cors</c>), matched exactly. <c>*</c> matches any origin, and an empty list disables
-    /// CORS. Default <c>*</c>, as in etcd 3.
-    /// </summary>
-    public ImmutableArray<string> CorsOrigins { get; init; } = ["*"];
+    /// <summary>The origins of the web pages that are served (<c>--cors</c>), matched exactly. <c>*</c> matches any origin.</summary>
+    public ImmutableArray<string> CorsOrigins { get; init; } = [];
+
+    /// <summary>The host names of this server, under which a browser may reach it without TLS.</summary>
+    public ImmutableArray<string> HostNames { get; init; } = [];
 
     /// <summary>The command line of the process, shown at <c>/debug/vars</c>.</summary>
     public ImmutableArray<string> CommandLine { get; init; } = [];
@@ -41,9 +41,7 @@ public sealed record ApiOptions
     /// <summary>Reports the members to the console; null for none.</summary>
     public SummaryEndpoint? Summary { get; init; }
 
-    /// <summary>
-    /// Whether the operator asked for the v2 API. If not, v3 authentication stops anonymous writes unless the cluster has used it.
-    /// </summary>
+    /// <summary>Whether the operator asked for the v2 API. If not, v3 authentication makes it need a login too.</summary>
     public bool IsV2Requested { get; init; }
 
     /// <summary>Returns the v3 user of the token in an Authorization header, or null. Null if the v3 API is disabled.</summary>

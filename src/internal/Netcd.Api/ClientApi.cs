@@ -57,7 +57,7 @@ public sealed class ClientApi : IHttpHandler
         var metrics = new MetricsEndpoint(reader);
         var probes = new ProbeMetrics(reader.Meter);
         Metrics = new MetricsApi(health, metrics, [ProbeEndpoint.Live(member, probes), ProbeEndpoint.Ready(member, probes)]);
-        _cors = new Cors(options.CorsOrigins);
+        _cors = new Cors(options.CorsOrigins, options.HostNames);
         var basic = new BasicAuthenticator(new FailedLoginLogger(member.Clock, logger));
         var access = new V2Authorizer(member, options.ClientCertAuth, basic);
         var guard = new V3AuthGuard(member, access, basic, options);
@@ -136,7 +136,7 @@ public sealed class ClientApi : IHttpHandler
     private ValueTask RespondAsync(HttpExchange exchange)
     {
         _cors.AddHeaders(exchange);
-        if (exchange.Method == RequestMethod.Options || _cors.TryRejectWebSocket(exchange) || GoMux.TryRespond(exchange))
+        if (exchange.Method == RequestMethod.Options || _cors.TryReject(exchange) || GoMux.TryRespond(exchange))
         {
             return ValueTask.CompletedTask; // etcd responds to OPTIONS on every path, even one that does not exist.
         }

@@ -2,28 +2,32 @@ using System.Collections.Immutable;
 using System.Text;
 using Netcd.Http;
 using Netcd.Http.Responses;
+using Netcd.Http.Routing;
 
 namespace Netcd.Api;
 
-/// <summary>Adds the CORS headers that let web pages from other origins use the client port (<c>--cors</c>).</summary>
+/// <summary>Keeps foreign web pages from the client port, and gives CORS headers to those of <c>--cors</c> (decision 24).</summary>
 public sealed class Cors
 {
     private readonly bool _allowsAll;
     private readonly byte[][] _origins;
+    private readonly OwnHostNames _hosts;
 
     /// <param name="origins">
     /// The allowed origins as browsers send them, matched exactly. <c>*</c> allows all, and an empty list allows none.
     /// </param>
-    public Cors(ImmutableArray<string> origins)
+    /// <param name="hostNames">The names under which a page of this server may be opened without TLS.</param>
+    public Cors(ImmutableArray<string> origins, IEnumerable<string> hostNames)
     {
         _allowsAll = origins.Contains("*");
         _origins = [.. origins.Select(Encoding.UTF8.GetBytes)];
+        _hosts = new OwnHostNames([.. hostNames, .. origins.Select(OwnHostNames.NameOf)]);
     }
 
     public void AddHeaders(HttpExchange exchange)
     {
         ArgumentNullException.ThrowIfNull(exchange);
-        if (_allowsAll)
+        if (_allowsAll || (IsStatusPage(exchange) && !exchange.Origin.IsEmpty))
         {
             AddHeaders(exchange, "*"u8);
         }
@@ -33,25 +37,51 @@ public sealed class Cors
         }
     }
 
-    /// <summary>Rejects a WebSocket handshake from a page of another origin. Browsers leave that check to the server.</summary>
-    public bool TryRejectWebSocket(HttpExchange exchange)
+    /// <summary>Rejects a request of a foreign page. A browser would send a simple write, and only hide the response.</summary>
+    public bool TryReject(HttpExchange exchange)
     {
         ArgumentNullException.ThrowIfNull(exchange);
-        if (_allowsAll || exchange.Origin is not { IsEmpty: false } origin || IsListed(origin)
-            || !Ascii.EqualsIgnoreCase(exchange.Header("Upgrade"u8), "websocket"u8))
+        if (_allowsAll || FindForeignOrigin(exchange) is not { } origin || IsStatusPage(exchange))
         {
             return false;
         }
 
-        var scheme = exchange.IsTls ? "https://"u8 : "http://"u8;
-        if (origin.StartsWith(scheme) && Ascii.EqualsIgnoreCase(origin[scheme.Length..], exchange.Host))
-        {
-            return false;
-        }
-
-        TextPage.Write(exchange, statusCode: 403, "the origin of this WebSocket is not allowed; add it to --cors"u8);
+        TextPage.Write(
+            exchange, statusCode: 403, Encoding.UTF8.GetBytes($"web pages of {origin} are not allowed; add that origin to --cors"));
         return true;
     }
+
+    /// <summary>The console of another member reads these pages, which show no key. A list of origins closes them too.</summary>
+    private bool IsStatusPage(HttpExchange exchange) => _origins.Length == 0 && exchange.Method == RequestMethod.Get
+        && (exchange.Path.SequenceEqual("/version"u8) || exchange.Path.SequenceEqual("/metrics"u8)
+            || exchange.Path.SequenceEqual("/v2/stats/self"u8));
+
+    private string? FindForeignOrigin(HttpExchange exchange)
+    {
+        var origin = exchange.Origin;
+        if (origin.IsEmpty)
+        {
+            // A page that reads from its own origin does not name it.
+            var isRead = exchange.Method is RequestMethod.Get or RequestMethod.Head;
+            return isRead && !exchange.IsTls && exchange.IsFromInsecurePage && !IsOwnHost(exchange)
+                ? $"http://{Encoding.UTF8.GetString(exchange.Host)}"
+                : null;
+        }
+
+        // No rebound name has a certificate. A proxy may have ended the page's TLS. WebSocket libraries name the server as their origin.
+        var isOwn = IsHost(origin, "https://"u8, exchange)
+            || (!exchange.IsTls && IsHost(origin, "http://"u8, exchange) && (IsOwnHost(exchange) || IsWebSocketOfProgram(exchange)));
+        return isOwn || IsListed(origin) ? null : Encoding.UTF8.GetString(origin);
+    }
+
+    private static bool IsHost(ReadOnlySpan<byte> origin, ReadOnlySpan<byte> scheme, HttpExchange exchange) =>
+        origin.StartsWith(scheme) && Ascii.EqualsIgnoreCase(origin[scheme.Length..], exchange.Host);
+
+    /// <summary>A page can neither set nor remove a header of the handshake.</summary>
+    private static bool IsWebSocketOfProgram(HttpExchange exchange) =>
+        Ascii.EqualsIgnoreCase(exchange.Header("Upgrade"u8), "websocket"u8) && exchange.Header("Accept-Language"u8).IsEmpty;
+
+    private bool IsOwnHost(HttpExchange exchange) => _hosts.Contains(OwnHostNames.NameOf(Encoding.UTF8.GetString(exchange.Host)));
 
     private static void AddHeaders(HttpExchange exchange, ReadOnlySpan<byte> origin)
     {

@@ -47,7 +47,11 @@ public sealed class PeerApi : IHttpHandler
     public async ValueTask HandleAsync(HttpExchange exchange)
     {
         ArgumentNullException.ThrowIfNull(exchange);
-        if (!GoMux.TryRespond(exchange)
+        if (!exchange.Origin.IsEmpty || (!exchange.IsTls && exchange.IsFromInsecurePage))
+        {
+            TextPage.Write(exchange, statusCode: 403, "the peer port serves no web page"u8); // By DNS rebinding, it could act as a member.
+        }
+        else if (!GoMux.TryRespond(exchange)
             && !GoMux.TryAddSlash(exchange, "/raft/stream/"u8)
             && !await _raft.TryHandleAsync(exchange))
         {

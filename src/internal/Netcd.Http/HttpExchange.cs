@@ -58,6 +58,13 @@ public sealed class HttpExchange
 
     public ReadOnlySpan<byte> Origin => Header("Origin"u8);
 
+    /// <summary>Whether a browser sends the request to a name that it does not trust. A page cannot hide that.</summary>
+    /// <remarks>
+    /// Browsers always send Accept-Language, and Sec-Fetch-Mode only over TLS and to localhost. Node's fetch sends both, and most other
+    /// programs send neither.
+    /// </remarks>
+    public bool IsFromInsecurePage => HasHeader("Accept-Language"u8) && Header("Sec-Fetch-Mode"u8).IsEmpty;
+
     /// <summary>Whether a proxy sends the request, or a browser for a page of another site. Its certificate is then no identity.</summary>
     public bool IsRelayed => ProxyHeaders.AsciiNames.Any(name => !Header(name).IsEmpty)
         || (!Origin.IsEmpty && !(Origin.StartsWith("https://"u8) && Origin["https://"u8.Length..].SequenceEqual(Host)));
@@ -161,11 +168,6 @@ public sealed class HttpExchange
     /// <param name="name">The name in canonical case, such as <c>X-Etcd-Index</c>.</param>
     /// <param name="value">The value. Line breaks become spaces.</param>
     public void AddHeader(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) => _response.AddHeader(name, value);
-
-    /// <summary>Adds a trailer, which makes the body chunked. HTTP/1.0 clients do not get it.</summary>
-    /// <param name="name">The name in canonical case. A header announces it before the body.</param>
-    /// <param name="value">The value. Line breaks become spaces.</param>
-    public void AddTrailer(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) => _response.AddTrailer(name, value);
 
     /// <summary>
     /// Adds the Content-Type that Go sniffs when a handler writes text without setting one. It is written after the other headers, next
@@ -339,4 +341,17 @@ public sealed class HttpExchange
     private ConnectionDisposition GetDisposition(bool keepAlive) =>
         keepAlive && _requestBody.IsDone ? ConnectionDisposition.KeepAlive :
         _requestBody.IsTooLongToSkip ? ConnectionDisposition.CloseUnread : ConnectionDisposition.Close;
+
+    private bool HasHeader(ReadOnlySpan<byte> name)
+    {
+        for (var i = 0; i < HeaderCount; i++)
+        {
+            if (System.Text.Ascii.EqualsIgnoreCase(HeaderNameAt(i), name))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 }

@@ -12,6 +12,7 @@ using Netcd.Server.Backup;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Applying;
 using Netcd.Server.Compatibility.Peers;
+using Netcd.Server.Compatibility.Proposing;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Counters;
 using Netcd.Server.Logging;
@@ -103,6 +104,7 @@ public sealed class V3Components
         Applier = new V3Applier(
             shared.State, LeaseClocks, Hashes, MvccCounters, Quota, shared.Mixed.Rules, _time, options.ElectionTimeout, shared.Logger);
         _etcdReleases = shared.Mixed.Releases;
+        SecretReaders = new SecretReaders(shared.Mixed.Prober, _etcdReleases);
         var checkpoints = new LeaseCheckpoints(
             shared.Node, LeaseClocks, () => options.CheckpointsLeases || shared.Settings.Safer.CheckpointsLeases, shared.RequestIds, clock);
         LeaseExpiry = new LeaseExpiry(shared.Node, LeaseClocks, checkpoints, shared.RequestIds, clock);
@@ -124,6 +126,9 @@ public sealed class V3Components
 
     /// <inheritdoc cref="EtcdReleaseHistory.Latest"/>
     public Version? EtcdRelease => _etcdReleases.Latest;
+
+    /// <summary>Decides whether an entry must carry a password or a token in clear text.</summary>
+    public SecretReaders SecretReaders { get; }
 
     /// <summary>Whether clients can use the API. The data is kept and replicated either way.</summary>
     public bool IsServed { get; }

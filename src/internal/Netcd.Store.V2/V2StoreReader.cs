@@ -75,9 +75,6 @@ public abstract class V2StoreReader
     public StoreNode? Peek(KeyPath path) =>
         PathLookup.Find(path.Span, _state.Root).Node is { } node ? new StoreNode(path, node) : null;
 
-    /// <summary>Whether the replicated event history has a change at or below a path.</summary>
-    public bool HasEventWithin(KeyPath path) => Hub.HasEventWithin(path);
-
     /// <summary>Returns at most how many events <see cref="Watch"/> reads from the history.</summary>
     public long CountEventsSince(ulong sinceIndex) => sinceIndex == 0 || sinceIndex > CurrentIndex
         ? 0

@@ -88,10 +88,11 @@ public sealed class OldPasswordTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(true, "etcdserver: revision of auth store is old")]
-    [InlineData(false, "OK")] // As etcd and netcd 0.7.0 issue it.
-    public async Task After_a_new_password_and_a_restart_a_JWT_with_the_digest_is_refused(bool hasDigest, string status)
+    [InlineData(true)]
+    [InlineData(false)] // As etcd and netcd 0.7.0 issue it.
+    public async Task After_a_new_password_and_a_restart_a_JWT_is_refused(bool hasDigest)
     {
+        const string Old = "etcdserver: revision of auth store is old";
         var secret = RandomNumberGenerator.GetBytes(32);
         var options = InProcessV3Api.Options with { JwtKey = new JwtKey("HS256", secret) };
         var login = await new InProcessV3Api(_leader, user: null, options).CallAsync<AuthenticateResponse>(Login, CancellationToken.None);
@@ -102,8 +103,9 @@ public sealed class OldPasswordTests : IAsyncLifetime
         var api = new InProcessV3Api(await _cluster.RestartAsync(name), user: null, options);
         await _cluster.PublishedAsync();
 
-        Assert.Equal(status, await CallAsync(api, new MemberListRequest(), token));
-        Assert.Equal(status, await CallAsync(api, new LeaseGrantRequest { ID = 2, TTL = 60 }, token));
+        Assert.Equal(Old, await CallAsync(api, new MemberListRequest(), token));
+        Assert.Equal(Old, await CallAsync(api, new LeaseGrantRequest { ID = 2, TTL = 60 }, token));
+        Assert.Equal(Old, await CallAsync(api, new LeaseRevokeRequest { ID = 1 }, token));
     }
 
     /// <summary>The salt of a password that etcd 3.4 has proposed follows from the user and the auth revision, which a JWT shows.</summary>

@@ -16,9 +16,7 @@ public sealed class UserGuaranteeTests : GuaranteeTestBase
             // Many permissions start at one key, and half of the changes are of an earlier one.
             var next = new Permission(Draw.Next<Permission>()) { Key = Text(Random.Pick(["a", "f"])) };
             next = confirmed.Count > 0 && Random.OneIn(2) ? new(Random.Pick(confirmed)) { PermType = next.PermType } : next;
-            var mayAddUp = next.PermType != Permission.Types.Type.Readwrite && confirmed.Exists(old => old.Key == next.Key
-                && old.RangeEnd == next.RangeEnd && old.PermType != next.PermType && old.PermType != Permission.Types.Type.Readwrite);
-            var isGrant = Random.Below(6) >= confirmed.Count && !mayAddUp;
+            var isGrant = Random.Below(6) >= confirmed.Count;
             IMessage change = isGrant
                 ? new AuthRoleGrantPermissionRequest { Name = "u", Perm = next }
                 : new AuthRoleRevokePermissionRequest { Role = "u", Key = next.Key, RangeEnd = next.RangeEnd };

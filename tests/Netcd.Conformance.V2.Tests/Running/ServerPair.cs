@@ -81,12 +81,13 @@ public sealed class ServerPair : IDisposable
         _directory.Dispose();
     }
 
+    /// <summary>Only etcd allows all origins by default. A later <c>--cors</c> replaces the first.</summary>
     private static ServerOptions Options(string dataDir, IReadOnlyList<string> flags, PairCertificates? tls) => new()
     {
         DataDir = dataDir,
         AdvertisedPeerUrl = "http://127.0.0.1:24380",
         AdvertisedClientUrl = "http://127.0.0.1:24379",
-        Extra = [.. flags, .. tls?.ServerFlags ?? []],
+        Extra = ["--cors=*", .. flags, .. tls?.ServerFlags ?? []],
         ClientTls = tls?.ForClient("prober"),
     };
 }

@@ -158,6 +158,19 @@ public sealed class MalformedCallTests : IAsyncLifetime, IDisposable
         }
     }
 
+    /// <summary>Perl's client dies of a trailer.</summary>
+    [Fact]
+    public async Task The_error_of_a_JSON_call_has_no_trailer()
+    {
+        using var http = new HttpClient();
+        using var body = new StringContent("""{"role":"absent"}""");
+        using var response = await http.PostAsync(new Uri($"{_server.ClientUrl}/v3/auth/role/delete"), body);
+
+        Assert.Contains("role name not found", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Empty(response.Headers.Trailer);
+        Assert.Empty(response.TrailingHeaders);
+    }
+
     [Fact]
     public async Task A_WebSocket_is_opened_only_for_allowed_origins()
     {

@@ -15,8 +15,10 @@ public sealed class BackDoorTests : IDisposable
     private static readonly ServerProgram Program =
         ServerProgram.Netcd(typeof(BackDoorTests).Assembly) with { Arguments = ["--bcrypt-cost=4"] };
 
-    private static readonly (string Method, string Target, string? Body)[] V2Writes =
+    private static readonly (string Method, string Target, string? Body)[] V2Requests =
     [
+        ("GET", "/v2/keys/", null), ("GET", "/v2/keys/k?quorum=true", null), ("GET", "/v2/keys/k?wait=true", null),
+        ("GET", "/v2/auth/users", null), ("GET", "/v2/auth/roles/root", null),
         ("PUT", "/v2/keys/k", "value=v"), ("POST", "/v2/keys/queue", "value=v"), ("DELETE", "/v2/keys/k", null),
         ("PUT", "/v2/keys/_hidden", "value=v"), ("PUT", "/v2/auth/users/root", """{"user":"root","password":"x"}"""),
         ("DELETE", "/v2/auth/users/root", null), ("PUT", "/v2/auth/roles/r", """{"role":"r"}"""), ("PUT", "/v2/auth/enable", null),
@@ -92,10 +94,12 @@ public sealed class BackDoorTests : IDisposable
         // Root has set up v2 users, who may write. Guests may not, although their role allows it.
         Assert.Equal(201, await PutAsync(server, V2Root));
         Assert.Equal(401, await PutAsync(server, credentials: ""));
+        Assert.Equal(200, (await server.RequestAsync("GET", "/v2/keys/k", V2Root)).Status);
+        Assert.Contains("--enable-v2", (await server.GetAsync("/v2/keys/k")).Body, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task An_unused_v2_API_stays_closed_after_writes_of_root_and_restarts_until_it_is_asked_for()
+    public async Task The_v2_API_is_closed_except_while_it_is_asked_for()
     {
         using (var server = await StartAsync())
         {
@@ -120,28 +124,28 @@ public sealed class BackDoorTests : IDisposable
             await server.StopAsync();
         }
 
-        using var used = await StartAsync();
-        Assert.Equal(200, await PutAsync(used, credentials: ""));
+        using var again = await StartAsync();
+        await AssertClosedAsync(again);
     }
 
     [Fact]
-    public async Task A_v2_API_that_was_used_stays_open_although_its_keys_are_gone()
+    public async Task V2_keys_and_watches_from_before_the_authentication_are_closed_too()
     {
-        using (var first = await StartAsync())
-        {
-            Assert.Equal(201, await PutAsync(first, credentials: ""));
-            Assert.Equal(200, (await first.RequestAsync("DELETE", "/v2/keys/k", credentials: "")).Status);
-            await first.EnableV3AuthAsync(); // A snapshot follows.
-            await first.StopAsync();
-        }
-
         using var server = await StartAsync();
         Assert.Equal(201, await PutAsync(server, credentials: ""));
-        Assert.Equal(401, (await server.RequestAsync("DELETE", "/v2/members/1", credentials: "")).Status);
+        using var http = new HttpClient();
+        using var watch = await http.GetAsync(
+            new Uri($"{server.Options.ClientUrl}/v2/keys/k?wait=true&stream=true"), HttpCompletionOption.ResponseHeadersRead);
+
+        await server.EnableV3AuthAsync();
+
+        await AssertClosedAsync(server);
+        Assert.Equal(200, await PutAsync(server, Root));
+        await Assert.ThrowsAsync<HttpRequestException>(watch.Content.ReadAsStringAsync);
     }
 
     [Fact]
-    public async Task All_members_refuse_at_once_and_agree_when_v2_comes_into_use()
+    public async Task All_members_without_the_flag_refuse_at_once()
     {
         using var cluster = await ProcessCluster.StartAsync(new ProcessClusterOptions
         {
@@ -159,7 +163,7 @@ public sealed class BackDoorTests : IDisposable
         Assert.Equal(201, await PutAsync(members[1], Root));
         await AssertClosedAsync(members[2]);
         Assert.Equal(200, await PutAsync(members[0], credentials: ""));
-        Assert.Equal(200, await PutAsync(members[2], credentials: ""));
+        Assert.Equal(401, await PutAsync(members[2], credentials: ""));
     }
 
     [Fact]
@@ -172,7 +176,7 @@ public sealed class BackDoorTests : IDisposable
             Extra =
             [
                 "--cert-file", _folder.Good.CertFile, "--key-file", _folder.Good.KeyFile, "--trusted-ca-file", _folder.Authority.File,
-                "--client-cert-auth",
+                "--client-cert-auth", "--cors=https://other.example",
             ],
         });
         await server.EnableV3AuthAsync();
@@ -217,7 +221,7 @@ public sealed class BackDoorTests : IDisposable
 
     private static async Task AssertClosedAsync(ServerProcess server)
     {
-        foreach (var (method, target, body) in V2Writes)
+        foreach (var (method, target, body) in V2Requests)
         {
             foreach (var credentials in (string[])["", Alice])
             {
@@ -227,7 +231,7 @@ public sealed class BackDoorTests : IDisposable
             }
         }
 
-        Assert.Equal(200, (await server.GetAsync("/v2/keys/")).Status);
+        Assert.Equal(200, (await server.RequestAsync("GET", "/v2/keys/", Root)).Status);
     }
 
     private static async Task EnableV2AuthAsync(ServerProcess server, string credentials)

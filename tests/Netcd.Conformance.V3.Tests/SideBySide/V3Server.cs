@@ -77,8 +77,8 @@ internal sealed partial class V3Server : IDisposable
         Array.ForEach(headers, header => request.Headers.Add(header.Name, header.Value));
         using var response = await _http.SendAsync(request);
         var text = WithoutIdsAndUrls(await response.Content.ReadAsStringAsync());
-        var grpcHeaders = response.Headers.Concat(response.TrailingHeaders)
-            .Where(static header => header.Key.StartsWith("Grpc-", StringComparison.Ordinal) || header.Key == "Trailer")
+        var grpcHeaders = response.Headers // Not etcd's trailer behind an error, which netcd omits.
+            .Where(static header => header.Key.StartsWith("Grpc-", StringComparison.Ordinal))
             .Select(static header => $" {header.Key}={string.Join(',', header.Value)}");
         return $"{(int)response.StatusCode} {response.Content.Headers.ContentType}{string.Concat(grpcHeaders)} {text}";
     }

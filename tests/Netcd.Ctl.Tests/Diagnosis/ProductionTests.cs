@@ -109,9 +109,14 @@ public sealed class ProductionTests
         [
             $"--listen-peer-urls={peer}{(hasPlainListener ? $",{options.PeerUrl}" : "")}", $"--initial-advertise-peer-urls={peer}",
             $"--initial-cluster=n1={peer}", $"--peer-cert-file={files.Good.CertFile}", $"--peer-key-file={files.Good.KeyFile}",
-            "--peer-client-cert-auth", $"--peer-trusted-ca-file={(hasCa ? files.Authority.File : "")}",
+            "--peer-client-cert-auth", $"--peer-trusted-ca-file={files.Authority.File}",
         ];
-        using var server = await ServerProcess.StartAsync(Server, options with { Extra = [.. flags] });
+        using (var first = await ServerProcess.StartAsync(Server, options with { Extra = flags })) // A new cluster needs the CA.
+        {
+            await first.StopAsync();
+        }
+
+        using var server = await ServerProcess.StartAsync(Server, options with { Extra = hasCa ? flags : flags[..^1] });
 
         var result = await Netcdctl.RunAtAsync(options.ClientUrl, "--output", "json", "doctor", "--production");
 

@@ -39,7 +39,7 @@ public sealed class EtcdOperatorTests
         [
             $"--name={pod.Name}", $"--listen-peer-urls={pod.PeerUrl}", $"--listen-client-urls={pod.ClientUrl}",
             $"--initial-advertise-peer-urls={pod.PeerUrl}", $"--advertise-client-urls={pod.ClientUrl}",
-            .. isStandby ? ["--standby-learners"] : Array.Empty<string>(),
+            .. isStandby ? Array.Empty<string>() : ["--standby-learners=false"],
         ],
         new Dictionary<string, string>
         {

@@ -23,7 +23,6 @@ public class Http1BridgeTests
     [InlineData("GET", "/big?n=2049", "")]
     [InlineData("GET", "/big?n=1000000", "")]
     [InlineData("GET", "/flush", "")]
-    [InlineData("GET", "/trailer", "")]
     [InlineData("GET", "/204", "")]
     [InlineData("GET", "/304", "")]
     [InlineData("GET", "/close", "")]
@@ -61,10 +60,8 @@ public class Http1BridgeTests
             var headers = response.Headers.Concat(response.Content.Headers)
                 .Where(header => !IgnoredHeaders.Contains(header.Key))
                 .Select(header => $"{header.Key}: {string.Join(',', header.Value)}").Order(StringComparer.OrdinalIgnoreCase);
-            var trailers = response.TrailingHeaders.Select(header => $"{header.Key}: {string.Join(',', header.Value)}");
             return string.Join('\n', [
-                $"{(int)response.StatusCode}", .. headers.Select(NormalizeCase), await response.Content.ReadAsStringAsync(),
-                .. trailers.Select(NormalizeCase)]);
+                $"{(int)response.StatusCode}", .. headers.Select(NormalizeCase), await response.Content.ReadAsStringAsync()]);
         }
     }
 

@@ -44,18 +44,13 @@ public sealed class PermissionOrderTests
     [InlineData(null)]
     [InlineData("3.4.23")]
     [InlineData("3.5.30")]
-    public void A_repeated_script_that_grants_read_and_write_on_a_prefix_beside_its_key_revokes_nothing(string? etcd)
+    public void Read_and_write_on_a_prefix_beside_its_key_replace_each_other(string? etcd)
     {
-        var state = V3AuthState.Empty.WithRole("r", new V3Role("r", [new(V3PermissionType.Read, Range("a", ""))]));
-        for (var grant = 0; grant < 30; grant++)
-        {
-            var granted = new V3Permission(grant % 2 == 0 ? V3PermissionType.Read : V3PermissionType.Write, Range("a", "b"));
+        var (read, write) = (new V3Permission(V3PermissionType.Read, Range("a", "b")), V3PermissionType.Write);
+        var role = new V3Role("r", [new(V3PermissionType.Read, Range("a", "")), read with { Type = write }]);
 
-            Assert.False(state.Roles["r"].MustRevokeBefore(granted, etcd is null ? null : new(etcd)));
-
-            var change = new V3AuthChange(EntryKind.RoleGrantPermission) { Role = "r", Permission = granted };
-            state = V3AuthTransition.Of(state, change, static _ => "").State;
-        }
+        Assert.True(role.MustRevokeBefore(read, etcd is null ? null : new(etcd)));
+        Assert.False(role.MustRevokeBefore(read with { Type = write }, etcd is null ? null : new(etcd)));
     }
 
     [Theory]

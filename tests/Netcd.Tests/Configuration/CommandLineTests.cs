@@ -313,7 +313,7 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public void The_defaults_match_etcd_3_4_except_for_max_snapshots()
+    public void The_defaults_match_etcd_3_4_except_for_max_snapshots_and_cors()
     {
         var settings = Assert.IsType<CommandLine.RunServer>(Read("", "")).Settings;
 
@@ -333,7 +333,7 @@ public sealed class CommandLineTests
         Assert.Equal(5, settings.Member.WalsMax);
         Assert.Equal(TimeSpan.FromMilliseconds(100), settings.Member.HeartbeatInterval);
         Assert.Equal(TimeSpan.FromSeconds(1), settings.Member.ElectionTimeout);
-        Assert.Equal(["*"], settings.AllowedOrigins);
+        Assert.Empty(settings.AllowedOrigins);
         Assert.Null(settings.Dialect);
         Assert.False(settings.Member.AllowV3Keys);
     }

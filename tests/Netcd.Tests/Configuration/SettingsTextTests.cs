@@ -29,7 +29,7 @@ public sealed class SettingsTextTests : IDisposable
     public void The_output_is_an_equivalent_configuration_file()
     {
         string[] arguments = [
-            "--name=it's", "--cert-file=/c", "--peer-client-cert-auth", "--cipher-suites=A,B", "--initial-cluster-token=",
+            "--name=it's", "--cert-file=/c", "--peer-auto-tls", "--cipher-suites=A,B", "--initial-cluster-token=",
             "--data-dir=/a\tb\\c", "--log-outputs=stdout,/var/log/etcd.log", "--max-wals=0", "--audit-log=/é"];
         var file = _directory.Child("etcd.yml");
         File.WriteAllText(file, Show(arguments).Text);

@@ -35,7 +35,7 @@ public sealed class ForwardingTests : IDisposable
             "/v2/keys/a%2Fb%20c/\u00fc#x?x=%20+|\u00fc",
             [
                 ("Host", "etcd.example:2379"), ("Authorization", "Basic cm9vdDpwdw=="), ("Content-Type", RawRequest.Form),
-                ("X-Own", "\u00e4"),
+                ("X-Own", "\u00e4"), ("Origin", "http://page.example"), ("Accept-Language", "en"),
                 ("X-Forwarded-For", "10.0.0.1"), ("Keep-Alive", "5"), ("Te", "trailers"), ("Expect", "100-continue"),
             ],
             body: "value=\u00ff"));

@@ -31,7 +31,7 @@ internal sealed class ProxyPort : IAsyncDisposable
 
         var metrics = new ProxyMetrics(_meters);
         var forwarder = new Forwarder(endpoints, _members, settings, metrics, TimeProvider.System, NullLogger.Instance);
-        IHttpHandler api = new ProxyApi(forwarder, endpoints, metrics, new Cors(["*"]), settings.IsReadOnly);
+        IHttpHandler api = new ProxyApi(forwarder, endpoints, metrics, new Cors(["*"], hostNames: []), settings.IsReadOnly);
         var socket = ListenSocket.Open(new IPEndPoint(IPAddress.Loopback, port: 0));
         Port = Assert.IsType<IPEndPoint>(socket.LocalEndPoint).Port;
         _listeners.Add(socket, new HttpConnectionHandler(

@@ -64,10 +64,18 @@ public sealed class TlsFlagTests
         "--client-cert-auth --trusted-ca-file c",
         "The scheme of client url http://localhost:2379 is HTTP while client cert auth (--client-cert-auth) is enabled. " +
         "Ignored client cert auth for this url.")]
+    public void A_flag_without_effect_causes_a_warning(string arguments, string line) => Assert.Equal(
+        line, Assert.Single(TlsSettingsValidator.Notes(TestSettings.FromFlags(arguments.Split(' ')))).Text);
+
+    [Theory]
     [InlineData(
         "--client-cert-auth --cert-file a --key-file b --listen-client-urls https://a:1",
-        "--client-cert-auth without --trusted-ca-file: certificates are taken from the certificate authorities " +
-        "that this machine trusts")]
+        "--client-cert-auth without --trusted-ca-file accepts a certificate from any authority that this machine trusts " +
+        "(name your CA's file in --trusted-ca-file)")]
+    [InlineData(
+        "--peer-client-cert-auth --peer-trusted-ca-file c",
+        "--peer-client-cert-auth does not restrict access: no peer URL is https, so nobody is asked for a certificate " +
+        "(listen at an https URL, or remove it)")]
     [InlineData(
         "--peer-cert-allowed-cn c",
         "--peer-cert-allowed-cn does not restrict access: no peer is asked for a certificate " +
@@ -76,8 +84,12 @@ public sealed class TlsFlagTests
         "--auto-tls --trusted-ca-file c --listen-client-urls https://a:1",
         "--trusted-ca-file does not restrict access: with --auto-tls no client is asked for a certificate " +
         "(give --cert-file and --key-file)")]
-    public void A_flag_without_effect_causes_a_warning(string arguments, string line) => Assert.Equal(
-        line, Assert.Single(TlsSettingsValidator.Notes(TestSettings.FromFlags(arguments.Split(' ')))).Text);
+    public void A_check_of_certificates_that_cannot_take_effect_is_found(string arguments, string line) => Assert.Equal(
+        line, Assert.Single(TlsSettingsValidator.LostProtections(TestSettings.FromFlags(arguments.Split(' ')))));
+
+    [Fact]
+    public void A_plain_URL_beside_one_with_TLS_loses_no_protection() => Assert.Empty(TlsSettingsValidator.LostProtections(
+        TestSettings.FromFlags("--client-cert-auth", "--trusted-ca-file=c", "--listen-client-urls=https://a:1,http://127.0.0.1:1")));
 
     [Theory]
     [InlineData("--cert-file a --key-file b", false)]

@@ -90,6 +90,33 @@ public sealed class TlsRestrictionTests : IDisposable
         Assert.IsType<CommandLine.RunServer>(Read(WriteFile(remedy), (variable, value)));
     }
 
+    [Theory]
+    [InlineData("ETCD_ROOT_PASSWORD_FILE", "password", true)]
+    [InlineData("ETCD_BACKUP_URL", "/backup", true)]
+    [InlineData("ETCD_AUDIT_LOG", "audit", true)]
+    [InlineData("ETCD_CFG_CLIENT_CERT_AUTH", "true", true)]
+    [InlineData("ETCD_CFG_PEER_TRUSTED_CA_FILE", "ca", true)]
+    [InlineData("ETCD_CFG_CLIENT_CERT_AUTH", "false", false)]
+    [InlineData("ETCD_CFG_NAME", "b", false)]
+    [InlineData("ETCD_BACKUP_KEY_FILE", "key", false)] // There is no backup.
+    public void An_ignored_protection_is_left_to_stop_a_bootstrap(string variable, string value, bool isLost)
+    {
+        var run = Assert.IsType<CommandLine.RunServer>(Read(WriteFile("name: a"), (variable, value)));
+
+        Assert.Equal(isLost ? [variable] : [], run.Settings.Member.LostProtections.Select(static lost => lost.Split(' ')[0]));
+    }
+
+    [Fact]
+    public void A_member_with_data_does_not_start_if_its_backup_would_lose_its_key()
+    {
+        var read = CommandLine.Read(
+            [.. WriteFile("backup-url: /backup"), "--backup-key-file=key"], new Dictionary<string, string>(), memberExists: _ => true);
+
+        Assert.StartsWith(
+            "--backup-key-file protects the data, but would be ignored", Assert.Single(Assert.IsType<CommandLine.Invalid>(read).Problems),
+            StringComparison.Ordinal);
+    }
+
     private static CommandLine Read(string[] arguments, params (string Name, string Value)[] variables) =>
         CommandLine.Read(arguments, variables.ToDictionary(), memberExists: _ => false);
 

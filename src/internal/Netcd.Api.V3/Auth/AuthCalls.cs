@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
@@ -57,12 +56,12 @@ internal sealed class AuthCalls(
         return new(new AuthStatusResponse { Header = headers.AtCurrentRevision(), Enabled = auth.IsEnabled, AuthRevision = auth.Revision });
     }
 
-    /// <summary>The entry has the hash for netcd and etcd 3.5, and the clear text for etcd 3.4, which knows no hash field.</summary>
+    /// <summary>The change has the hash for netcd and etcd 3.5, and a clear text for etcd 3.4, which knows no hash field.</summary>
     public async ValueTask<V3Response> AddUserAsync(V3AuthChange request, V3Call call) => await ChangeAsync(
         request switch
         {
             { NoPassword: true } => request with { Password = default, HashedPassword = "" },
-            { Password.IsEmpty: true, HashedPassword.Length: > 0 } => request with { Password = CreateUnknownPassword() },
+            { Password.IsEmpty: true, HashedPassword.Length: > 0 } => request with { Password = AuthEntries.CreateUnknownPassword() },
             _ => request with { HashedPassword = await HashAsync(request.Password, call) },
         },
         call);
@@ -70,7 +69,12 @@ internal sealed class AuthCalls(
     public async ValueTask<V3Response> ChangePasswordAsync(V3AuthChange request, V3Call call)
     {
         var isKnown = !request.Password.IsEmpty;
-        var password = isKnown ? request.Password : CreateUnknownPassword();
+        if ((isKnown || request.HashedPassword.Length > 0) && Auth.Users.GetValueOrDefault(request.User) is { NoPassword: true })
+        {
+            throw RpcErrors.UserTakesNoPassword();
+        }
+
+        var password = isKnown ? request.Password : AuthEntries.CreateUnknownPassword();
         var hash = isKnown ? await HashAsync(password, call)
             : request.HashedPassword.Length > 0 ? request.HashedPassword
             : Convert.ToBase64String(Encoding.ASCII.GetBytes(PasswordHash.CreateDummy()));
@@ -107,7 +111,8 @@ internal sealed class AuthCalls(
             call.Requester = call.Requester with { Left = CancellationToken.None };
         }
 
-        var done = await raft.ProposeAsync<V3Result.Done>(change.Kind, V3AuthCodec.EncodeChange(change), call);
+        var entry = await AuthEntries.EncodeAsync(change, member, call.CancellationToken);
+        var done = await raft.ProposeAsync<V3Result.Done>(change.Kind, entry, call);
         return new MessageResponse(new AuthEnableResponse { Header = headers.At(done.Revision) }); // All these responses are encoded alike.
     }
 
@@ -133,9 +138,6 @@ internal sealed class AuthCalls(
 
     public ValueTask<V3Response> ListRolesAsync(V3AuthChange request, V3Call call) =>
         new(new NamesResponse(headers.AtCurrentRevision(), Auth.Roles.Keys));
-
-    /// <summary>etcd 3.4 would hash an empty clear text, and let the user in without a password. So it gets one nobody knows.</summary>
-    private static byte[] CreateUnknownPassword() => Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(stringLength: 64));
 
     private static Permission ToMessage(V3Permission permission) => new()
     {

@@ -45,8 +45,9 @@ internal sealed record Principal(string User, ulong? AuthRevision = null)
     /// <summary>Omits the password hash.</summary>
     public override string ToString() => User;
 
+    /// <summary>A token without a digest cannot show that the password is the same.</summary>
     private bool HasOtherPassword(V3AuthState auth) =>
-        PasswordDigest is not null && PasswordDigest != Server.Admission.PasswordHash.DigestSalt(PasswordHashAt(auth) ?? "");
+        PasswordDigest != Server.Admission.PasswordHash.DigestSalt(PasswordHashAt(auth) ?? "");
 
     private string? PasswordHashAt(V3AuthState auth) => auth.Users.GetValueOrDefault(User)?.PasswordHash;
 }

@@ -45,8 +45,8 @@ public static class RootUserSetup
                 { IsRoot: false } => new V3AuthChange(EntryKind.UserGrantRole) { User = V3User.Root, Role = V3User.Root },
                 _ => new V3AuthChange(EntryKind.AuthEnable),
             };
-            var result = await member.Proposals.ProposeRequestAsync(
-                change.Kind, V3AuthCodec.EncodeChange(change), options.RequestBytesMax, cancellationToken);
+            var entry = await AuthEntries.EncodeAsync(change, member, cancellationToken);
+            var result = await member.Proposals.ProposeRequestAsync(change.Kind, entry, options.RequestBytesMax, cancellationToken);
             var isDone = result is ProposalResult.V3Applied { Result: Mvcc.V3Result.Done };
             hasPassword |= isDone && !change.Password.IsEmpty;
             return isDone;

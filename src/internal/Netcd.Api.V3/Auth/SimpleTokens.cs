@@ -41,10 +41,11 @@ internal sealed class SimpleTokens(Member member, V3Options options)
     {
         var letters = RandomNumberGenerator.GetString(Alphabet, LetterCount);
         var ttl = isV3User ? V3TokenTtl : V2TokenTtl;
+        var isForEtcd = isV3User && await member.V3.SecretReaders.NeedTokenAsync(cancellationToken);
         var record = CreateRecord(letters, user.Name, user.PasswordHash, member.Clock.BeginTtl().ToUnixTimeMilliseconds(), ttl);
         var auth = member.V3.Store.Auth;
         var verifiedAt = isV3User && auth.Users.GetValueOrDefault(user.Name)?.PasswordHash == user.PasswordHash ? auth.Revision : 0;
-        switch (await ProposeAsync(record.EncodeEntry(isV3User ? letters : null), verifiedAt, cancellationToken))
+        switch (await ProposeAsync(record.EncodeEntry(isForEtcd ? letters : null), verifiedAt, cancellationToken))
         {
             case ProposalResult.V3Applied { Result: V3Result.LoggedIn login }:
                 // An etcd accepts only the number that its release would issue.

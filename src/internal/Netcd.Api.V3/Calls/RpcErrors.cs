@@ -118,6 +118,10 @@ internal static class RpcErrors
 
     public static RpcException PasswordTooLong() => new(new Status(StatusCode.Unknown, "bcrypt: password length exceeds 72 bytes"));
 
+    public static RpcException UserTakesNoPassword() => New(
+        StatusCode.FailedPrecondition,
+        "the user was added with --no-password, and can have none; delete the user, add it with a password, and grant its roles again");
+
     public static RpcException NameTooLong(int bytesMax) =>
         New(StatusCode.InvalidArgument, $"user or role name is longer than {bytesMax} bytes");
 

@@ -41,19 +41,6 @@ internal readonly struct GatewayErrors(EtcdFeatures features)
         json.Flush();
     }
 
-    /// <summary>
-    /// Responds with the error of a failed call. Before etcd 3.6, it includes the trailer of the gRPC server behind the gateway.
-    /// </summary>
-    public void PassOnRefusal(HttpExchange exchange, RpcException failure)
-    {
-        if (!features.HasProtoJsonGateway)
-        {
-            exchange.AddTrailer("Grpc-Trailer-Content-Type"u8, "application/grpc"u8);
-        }
-
-        Refuse(exchange, failure.Status, RefusalReason.Of(failure));
-    }
-
     public void RefusePath(HttpExchange exchange)
     {
         if (features.HasProtoJsonGateway)
@@ -78,7 +65,7 @@ internal readonly struct GatewayErrors(EtcdFeatures features)
         }
     }
 
-    /// <summary>Responds with an error of the gateway itself, such as a malformed request or an expired deadline.</summary>
+    /// <summary>Responds with the error of a call, or of the gateway itself, such as a malformed request.</summary>
     public void Refuse(HttpExchange exchange, Status status, string? reason = null)
     {
         exchange.StatusCode = HttpStatusOf(status.StatusCode);

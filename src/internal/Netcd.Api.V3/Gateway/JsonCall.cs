@@ -48,7 +48,7 @@ internal sealed class JsonCall(HttpExchange exchange, V3Method method, GatewayRe
         }
         catch (RpcException failure)
         {
-            errors.PassOnRefusal(exchange, failure);
+            errors.Refuse(exchange, failure.Status, RefusalReason.Of(failure));
         }
     }
 

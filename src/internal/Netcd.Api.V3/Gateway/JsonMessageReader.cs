@@ -65,7 +65,9 @@ internal readonly struct JsonMessageReader(bool isProtoJson)
             throw new GatewayException(IsTruncated(json) ? "unexpected EOF" : GoSyntaxErrorOf(json) ?? malformed.Message);
         }
 
-        return EncodeMessage(type, value);
+        var message = EncodeMessage(type, value);
+        MisspelledPassword.Refuse(type, value, message);
+        return message;
     }
 
     /// <summary>Returns the syntax error as Go's JSON decoder words it, or null if there is none.</summary>

@@ -1,7 +1,7 @@
-using System.Net;
 using System.Text;
 using Netcd.Http;
 using Netcd.Http.Responses;
+using Netcd.Http.Routing;
 
 namespace Netcd.Console.Guarding;
 
@@ -14,6 +14,8 @@ namespace Netcd.Console.Guarding;
 /// <param name="hosts">The host names allowed over plain HTTP, in addition to IP addresses and localhost.</param>
 public sealed class SameOriginGuard(IHttpHandler console, IReadOnlyCollection<string> hosts) : IHttpHandler
 {
+    private readonly OwnHostNames _hosts = new(hosts);
+
     public ValueTask HandleAsync(HttpExchange exchange)
     {
         ArgumentNullException.ThrowIfNull(exchange);
@@ -37,11 +39,10 @@ public sealed class SameOriginGuard(IHttpHandler console, IReadOnlyCollection<st
     private string? RejectionReason(HttpExchange exchange)
     {
         var host = Encoding.UTF8.GetString(exchange.Host);
-        if (!exchange.IsTls && !IsAllowedHost(HostNameOf(host)))
+        if (!exchange.IsTls && OwnHostNames.NameOf(host) is var name && !_hosts.Contains(name))
         {
-            return $"The console is not served as {HostNameOf(host)}: that would allow DNS rebinding. Open it by its "
-                + $"address or "
-                + $"over https, or start netcd with --host-whitelist {HostNameOf(host)}.";
+            return $"The console is not served as {name}: that would allow DNS rebinding. Open it by its address or over https, or start "
+                + $"netcd with --host-whitelist {name}.";
         }
 
         if (!exchange.Origin.IsEmpty && !IsSameOrigin(Encoding.UTF8.GetString(exchange.Origin), host))
@@ -68,15 +69,4 @@ public sealed class SameOriginGuard(IHttpHandler console, IReadOnlyCollection<st
     private static bool IsSameOrigin(string origin, string host) =>
         origin.IndexOf("://", StringComparison.Ordinal) is > 0 and var end
         && origin[(end + 3)..].Equals(host, StringComparison.OrdinalIgnoreCase);
-
-    private bool IsAllowedHost(string name) =>
-        IPAddress.TryParse(name, out _)
-        || name.Equals("localhost", StringComparison.OrdinalIgnoreCase)
-        || hosts.Contains(name, StringComparer.OrdinalIgnoreCase);
-
-    private static string HostNameOf(string host)
-    {
-        var end = host.StartsWith('[') ? host.IndexOf(']', StringComparison.Ordinal) + 1 : host.IndexOf(':', StringComparison.Ordinal);
-        return (end > 0 ? host[..end] : host).Trim('[', ']');
-    }
 }

@@ -83,11 +83,7 @@ internal sealed class BridgedResponse(PipeReader input, HttpResponse response, T
             await FlushAsync();
         }
 
-        while (await ReadLineAsync() is { Length: > 0 } line)
-        {
-            var (name, value) = Split(line);
-            response.AppendTrailer(name, value);
-        }
+        await ReadLineAsync(); // The empty line that ends the body.
     }
 
     /// <summary>Forwards the given number of bytes, or all that remain if null.</summary>

@@ -19,7 +19,6 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
 
     private readonly HeaderLines _headers = new();
     private readonly PooledBuffer _body = new();
-    private HeaderLines? _trailers; // Few responses have any.
     private long _flushedBytes;
     private long _nextChunkBytes;
     private long _chunkBytesLeft;
@@ -72,13 +71,6 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
         }
 
         _hasOwnLength |= name.SequenceEqual("Content-Length"u8);
-    }
-
-    /// <summary>Adds a trailer. HTTP/1.0 clients do not get it.</summary>
-    public void AddTrailer(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
-    {
-        AddHeader("Trailer"u8, name);
-        (_trailers ??= new HeaderLines()).Add(name, value);
     }
 
     public void BeginChunk(long bytes) => _nextChunkBytes = bytes;
@@ -134,7 +126,7 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
             return new ValueTask<bool>(result: false);
         }
 
-        if (!HasStarted && _body.Written.Length <= KnownLengthBytesMax && !HasTrailers)
+        if (!HasStarted && _body.Written.Length <= KnownLengthBytesMax)
         {
             WriteWhole();
         }
@@ -163,12 +155,8 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
     public void Release()
     {
         _headers.Clear();
-        _trailers?.Clear();
         _body.Clear();
     }
-
-    /// <summary>Trailers require a chunked body.</summary>
-    private bool HasTrailers => _trailers is { Bytes: > 0 };
 
     /// <summary>Aborts if the client disconnected, or if the server is stopping and cancelled the wait for a slow client.</summary>
     private void OnFlushed(FlushResult result)
@@ -183,7 +171,7 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
     private int KnownLength()
     {
         var length = _body.Written.Length;
-        return StatusLine.AllowsBody(StatusCode) && !(_isHead && length == 0) && length <= KnownLengthBytesMax && !HasTrailers
+        return StatusLine.AllowsBody(StatusCode) && !(_isHead && length == 0) && length <= KnownLengthBytesMax
             ? length
             : UnknownLength;
     }
@@ -240,18 +228,10 @@ internal sealed class ResponseWriter(PipeWriter output, DateHeader date)
 
     private void WriteEnd()
     {
-        if (!_isChunked)
+        if (_isChunked)
         {
-            return;
+            output.Write("0\r\n\r\n"u8);
         }
-
-        output.Write("0\r\n"u8);
-        if (_trailers is { Bytes: > 0 } trailers)
-        {
-            output.Advance(trailers.CopyTo(output.GetSpan(trailers.Bytes)));
-        }
-
-        output.Write("\r\n"u8);
     }
 
     /// <summary>Chooses the framing and whether to close the connection, then writes the head in Go's order.</summary>

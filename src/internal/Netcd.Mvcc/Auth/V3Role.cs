@@ -21,29 +21,8 @@ public sealed record V3Role(string Name, ImmutableArray<V3Permission> Permission
             return false; // It lowers nothing, or there is no order to depend on.
         }
 
-        var kept = sameStart.Skip(1).Where(old => old.IsOn(granted.Keys)).ToList();
-        var readWriteWouldStay = kept.Exists(static old => old.Type == V3PermissionType.ReadWrite);
-        if (readWriteWouldStay)
-        {
-            return true; // Or the grant would lower nothing.
-        }
-
         var isFirstCertain = etcd is null || Permissions.Length <= GoPermissionSort.StableCountMax(etcd);
-        if (isFirstCertain)
-        {
-            return false; // All members replace the same permission.
-        }
-
-        var first = sameStart[0];
-        var lowersFirst = first.IsOn(granted.Keys) && first.Type != granted.Type;
-        if (!lowersFirst)
-        {
-            return false; // It takes nothing away. READ and WRITE add up, and scripts rely on that.
-        }
-
-        // This member would replace the first, and another might keep it. But a READ or WRITE that stays must not be interrupted.
-        var wouldInterrupt = first.Type != V3PermissionType.ReadWrite && kept.Count > 0;
-        return !wouldInterrupt;
+        return sameStart.Skip(isFirstCertain ? 1 : 0).Any(old => old.IsOn(granted.Keys) && old.Type != granted.Type);
     }
 }
 

@@ -11,7 +11,7 @@ public static class ClusterKeys
     public static readonly KeyPath RemovedMembers = KeySpaces.Cluster.Append("removed_members"u8);
     public static readonly KeyPath Version = KeySpaces.Cluster.Append("version"u8);
 
-    /// <summary>Exists while all v2 data was written under v3 authentication. etcd stores this key and ignores it.</summary>
+    /// <summary>A marker that netcd up to 0.9.0 writes and obeys. Every member stores it alike, also an etcd member.</summary>
     public static readonly KeyPath V2Unused = KeySpaces.Cluster.Append("netcd_v2_unused"u8);
 
     public static KeyPath Member(MemberId member) => KeyPath.Parse($"{Members}/{member}");

@@ -83,7 +83,10 @@ public sealed record MemberOptions
     public int LearnersMax { get; init; } = 1;
 
     /// <summary>Whether a member that is added as a learner stays one until it is promoted (<c>--standby-learners</c>).</summary>
-    public bool AddsStandbyLearners { get; init; }
+    public bool AddsStandbyLearners { get; init; } = true;
+
+    /// <summary>The requested protections that cannot take effect, each with its remedy. They stop a bootstrap.</summary>
+    public ImmutableArray<string> LostProtections { get; init; } = [];
 
     /// <summary>Whether a member runs a pre-vote before it campaigns (<c>--pre-vote</c>; 3.4 dialect only).</summary>
     public bool PreVote { get; init; } = true;

@@ -94,6 +94,12 @@ internal sealed class StartupStateLoader(
 
     private async Task<StartupState> BootstrapAsync(StartupState? interrupted, CancellationToken cancellationToken)
     {
+        if (interrupted is null && !options.LostProtections.IsEmpty)
+        {
+            throw new MemberStartException(
+                $"a new cluster does not start without a protection that was asked for: {string.Join("; ", options.LostProtections)}");
+        }
+
         var bootstrap = ClusterBootstrap.Plan(options);
         var survey = interrupted?.Survey ?? await ProbedPeers.TakeAsync(planner.Running, inquiry, SurveyTimeout, cancellationToken);
         var start = Create(bootstrap.Identity, directory.Dialect, survey, interrupted);

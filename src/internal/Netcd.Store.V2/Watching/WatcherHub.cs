@@ -37,15 +37,6 @@ internal sealed class WatcherHub(EventHistory initialHistory)
     /// <summary>Returns the events in the history after an index. Driver thread only.</summary>
     public IEnumerable<StoreEvent> EventsAfter(ulong index) => _history.After(index);
 
-    /// <summary>Whether the history has an event at or below a path.</summary>
-    public bool HasEventWithin(KeyPath path)
-    {
-        lock (_lock)
-        {
-            return _history.After(index: 0).Any(recorded => recorded.Node.Key.IsWithin(path));
-        }
-    }
-
     /// <summary>Starts a watch, with the matching events from the history as its backlog.</summary>
     /// <param name="path">The key to watch.</param>
     /// <param name="recursive">Whether to watch its descendants too.</param>

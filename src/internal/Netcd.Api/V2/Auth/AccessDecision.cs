@@ -12,12 +12,9 @@ internal enum AccessDecision
     /// <summary>Denied: v3 authentication is on, and the caller is not its root.</summary>
     NeedsV3Root,
 
-    /// <summary>Denied: v3 authentication is on, and the cluster has not used the v2 API.</summary>
-    V2Unused,
+    /// <summary>Denied: v3 authentication has closed the v2 API, and the caller has no login that opens it.</summary>
+    V2Closed,
 
     /// <summary>Undecided: this member could not confirm that its state is current.</summary>
     NoQuorum,
-
-    /// <summary>The write is allowed, but an etcd among the members would stop at it.</summary>
-    NotCapable,
 }

@@ -322,9 +322,9 @@ internal sealed class V2AuthEndpoint(Member member, V2Authorizer access, V3AuthG
     {
         var decision =
             await (exchange.Method == RequestMethod.Get ? access.CheckRootAsync(exchange) : access.CheckRootForChangeAsync(exchange));
-        if (decision == AccessDecision.Granted && exchange.Method != RequestMethod.Get && guard.GuardsWrites)
+        if (decision == AccessDecision.Granted)
         {
-            decision = await guard.CheckWriteAsync(exchange);
+            decision = await guard.CheckUsersAsync(exchange);
         }
 
         if (decision != AccessDecision.Granted)

@@ -71,9 +71,8 @@ internal static class V2AuthResponse
         {
             AccessDecision.Busy => (503, "netcd: too many pending password checks, try again later"),
             AccessDecision.NoQuorum => (500, "etcdserver: request timed out: nothing was changed; check that a quorum of the members runs"),
-            AccessDecision.NotCapable => (500, V3AuthGuard.NotCapableCause),
             AccessDecision.NeedsV3Root => (401, $"Insufficient credentials: {V3AuthGuard.RootAdvice}"),
-            AccessDecision.V2Unused => (401, $"Insufficient credentials: {V3AuthGuard.UnusedAdvice}"),
+            AccessDecision.V2Closed => (401, $"Insufficient credentials: {V3AuthGuard.ClosedAdvice}"),
             _ => (401, "Insufficient credentials"),
         };
         JsonErrorResponse.Write(exchange, status, message);

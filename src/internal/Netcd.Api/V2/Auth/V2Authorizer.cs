@@ -70,9 +70,6 @@ internal sealed class V2Authorizer(Member member, bool useCertificateAuth, Basic
             : asRoot;
     }
 
-    /// <summary>Whether the request proves a v2 user, as opposed to a guest.</summary>
-    public async ValueTask<bool> IsUserAsync(HttpExchange exchange) => (await IdentifyAsync(exchange)).User is not null;
-
     private static async ValueTask<AccessDecision> RootAccessAsync(HttpExchange exchange, ValueTask<Caller> identifying) =>
         RootAccess(exchange, await identifying);
 

@@ -15,16 +15,20 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
     public const string RootAdvice = "v3 authentication is on: give the name and password, a token or the client certificate "
         + "of a v3 user with the role root";
 
-    public const string UnusedAdvice = "v3 authentication is on, and this cluster has not used the v2 API: write as a v3 user with the "
-        + "role root, or start the members with --enable-v2 to let everybody write v2 keys";
+    public const string ClosedAdvice = "v3 authentication is on, so the v2 API needs a login too: that of a v3 user with the role root, "
+        + "or of a v2 user if v2 authentication is on. To leave v2 to its own authentication, start every member with --enable-v2";
 
-    public const string NotCapableCause =
-        "etcdserver: not capable: a member is etcd 3.6 or later, which has no v2 API, or has not responded yet; /netcd/members names it";
+    /// <summary>Whether v2's keys, users and roles need a login, whatever v2 authentication says.</summary>
+    public bool IsClosed => member.V3.IsAuthEnabled && !options.IsV2Requested;
 
-    private readonly V2Usage _usage = new(member.V2Store, member.Proposals);
+    /// <summary>Whether a v2 write must follow a read index, because this member may not know yet that v2 is closed.</summary>
+    public bool MayBeClosed => member.V3.HasUsers && !options.IsV2Requested;
 
-    /// <summary>Whether a v2 write must pass <see cref="CheckWriteAsync"/>. False in clusters that use v2 or have no v3 users.</summary>
-    public bool GuardsWrites => member.V3.HasUsers ? !_usage.IsUsed : _usage.IsMarkedUnused;
+    /// <summary>Authorizes a request for v2 keys by the rules of both APIs.</summary>
+    public ValueTask<AccessDecision> CheckKeyAsync(HttpExchange exchange, bool recursive, bool hasV2Auth) =>
+        IsClosed ? CheckClosedKeyAsync(exchange, recursive, hasV2Auth)
+        : hasV2Auth ? v2.CheckKeyAsync(exchange, recursive)
+        : new(AccessDecision.Granted);
 
     /// <summary>Authorizes a change of this member alone, which must also work without a quorum.</summary>
     public ValueTask<AccessDecision> CheckLocalChangeAsync(HttpExchange exchange) =>
@@ -54,26 +58,27 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
             : v2.CheckRootAsync(exchange));
     }
 
-    /// <summary>Authorizes a write of v2 keys, users or roles that v2 authentication has allowed.</summary>
-    public async ValueTask<AccessDecision> CheckWriteAsync(HttpExchange exchange)
-    {
-        if (!await TryCatchUpAsync(exchange))
-        {
-            return AccessDecision.NoQuorum;
-        }
-
-        var isClosed = member.V3.IsAuthEnabled && !options.IsV2Requested && !_usage.IsUsed;
-        var decision = !isClosed ? AccessDecision.Granted
-            : !V2AuthRecords.IsEnabledIn(member.V2Store) ? await CheckRootAsync(exchange, denial: AccessDecision.V2Unused)
-            : await v2.IsUserAsync(exchange) ? AccessDecision.Granted
-            : AccessDecision.Denied;
-        return decision != AccessDecision.Granted || await _usage.TryMarkAsync(isUnused: isClosed) ? decision
-            : member.V2Refusal is null ? AccessDecision.NoQuorum
-            : AccessDecision.NotCapable;
-    }
+    /// <summary>Authorizes a request for v2 users or roles that v2 authentication has allowed.</summary>
+    public async ValueTask<AccessDecision> CheckUsersAsync(HttpExchange exchange) =>
+        exchange.Method != RequestMethod.Get && MayBeClosed && !await TryCatchUpAsync(exchange) ? AccessDecision.NoQuorum
+        : !IsClosed ? AccessDecision.Granted
+        : V2AuthRecords.IsEnabledIn(member.V2Store) ? await v2.CheckRootAsync(exchange)
+        : await CheckRootAsync(exchange, denial: AccessDecision.V2Closed);
 
     private static bool HasScheme(ReadOnlySpan<byte> header, ReadOnlySpan<byte> scheme) =>
         header.Length > scheme.Length && Ascii.EqualsIgnoreCase(header[..scheme.Length], scheme);
+
+    private async ValueTask<AccessDecision> CheckClosedKeyAsync(HttpExchange exchange, bool recursive, bool hasV2Auth)
+    {
+        if (!hasV2Auth)
+        {
+            return await CheckRootAsync(exchange, denial: AccessDecision.V2Closed);
+        }
+
+        var decision = await v2.CheckKeyAsync(exchange, recursive);
+        var isGuest = exchange.User is null;
+        return decision == AccessDecision.Granted && isGuest ? member.Guards.Report(Guard.AuthBypass, AccessDecision.V2Closed) : decision;
+    }
 
     private async ValueTask<bool> TryCatchUpAsync(HttpExchange exchange) =>
         await member.Proposals.ConfirmLeadershipAsync(exchange.ConnectionTag as TimedRequest, CancellationToken.None) is null;

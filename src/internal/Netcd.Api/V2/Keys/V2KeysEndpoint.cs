@@ -25,7 +25,7 @@ internal sealed class V2KeysEndpoint(
 
     private readonly V2ResponseWriter _responseWriter = new(member);
     private readonly V2WatchHandler _watch =
-        new(member.V2Store, new V2ResponseWriter(member), new WatchHints(member.Clock), member.Guards, member.Threads);
+        new(member.V2Store, new V2ResponseWriter(member), new WatchHints(member.Clock), guard, member.Guards, member.Threads);
 
     /// <summary>The path prefix of this endpoint. The rest of the path is the key.</summary>
     public static ReadOnlySpan<byte> Prefix => "/v2/keys"u8;
@@ -86,13 +86,14 @@ internal sealed class V2KeysEndpoint(
         }
 
         var authVersion = request.Quorum ? member.V2AuthRecords.Version : null;
-        if (!access.IsAuthEnabled)
+        var hasV2Auth = access.IsAuthEnabled;
+        if (!hasV2Auth && !guard.IsClosed)
         {
             return Admit(exchange, request, authVersion);
         }
 
         authVersion ??= member.V2AuthRecords.Version;
-        var checking = access.CheckKeyAsync(exchange, request.Recursive);
+        var checking = guard.CheckKeyAsync(exchange, request.Recursive, hasV2Auth);
         return checking.IsCompletedSuccessfully
             ? ExecuteIfGranted(checking.Result, exchange, request, authVersion)
             : ExecuteIfGrantedAsync(checking, exchange, request, authVersion);
@@ -117,9 +118,7 @@ internal sealed class V2KeysEndpoint(
     private static void WriteError(HttpExchange exchange, AccessDecision decision) => V2ResponseWriter.WriteError(exchange, decision switch
     {
         AccessDecision.Busy => V2Errors.TooManyLogins,
-        AccessDecision.NoQuorum => V2Errors.ProposalFailed(ProposalResult.TimedOut.Cause),
-        AccessDecision.NotCapable => V2Errors.ProposalFailed(V3AuthGuard.NotCapableCause),
-        AccessDecision.V2Unused => V2Errors.AuthRequired with { Cause = V3AuthGuard.UnusedAdvice },
+        AccessDecision.V2Closed => V2Errors.AuthRequired with { Cause = V3AuthGuard.ClosedAdvice },
         _ => V2Errors.AuthRequired,
     });
 
@@ -248,9 +247,8 @@ internal sealed class V2KeysEndpoint(
             return false;
         }
 
-        if (!member.V2AuthRecords.IsUnchangedSince(authVersion)
-            && access.IsAuthEnabled
-            && await access.CheckKeyAsync(exchange, request.Recursive) is var decision
+        if ((guard.IsClosed || !member.V2AuthRecords.IsUnchangedSince(authVersion))
+            && await guard.CheckKeyAsync(exchange, request.Recursive, access.IsAuthEnabled) is var decision
             && decision != AccessDecision.Granted)
         {
             WriteError(exchange, decision);
@@ -267,16 +265,9 @@ internal sealed class V2KeysEndpoint(
         var started = Stopwatch.GetTimestamp();
 
         // A v2 entry names no user, so only this member can refuse an old password.
-        if (authVersion is not null && V2AuthRecords.IsEnabledIn(member.V2Store)
-            && !await TryCatchUpAsync(exchange, kind, request, authVersion))
+        var hasV2Auth = authVersion is not null && V2AuthRecords.IsEnabledIn(member.V2Store);
+        if ((hasV2Auth || guard.MayBeClosed) && !await TryCatchUpAsync(exchange, kind, request, authVersion))
         {
-            return;
-        }
-
-        if (guard.GuardsWrites && await guard.CheckWriteAsync(exchange) is not AccessDecision.Granted and var denial)
-        {
-            WriteError(exchange, denial);
-            metrics.Failed(kind, exchange.StatusCode);
             return;
         }
 

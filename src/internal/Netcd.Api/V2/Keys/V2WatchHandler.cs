@@ -1,4 +1,5 @@
 using Netcd.Api.Audit;
+using Netcd.Api.V2.Auth;
 using Netcd.Http;
 using Netcd.Http.Connections;
 using Netcd.Platform;
@@ -11,7 +12,8 @@ namespace Netcd.Api.V2.Keys;
 
 /// <summary>Serves <c>?wait=true</c>: sends events to a client as they occur, until it disconnects.</summary>
 internal sealed class V2WatchHandler(
-    V2StoreReader store, V2ResponseWriter responseWriter, WatchHints hints, GuardCounters guards, IMemberThreads threads)
+    V2StoreReader store, V2ResponseWriter responseWriter, WatchHints hints, V3AuthGuard v3Auth, GuardCounters guards,
+    IMemberThreads threads)
 {
     private const long ScannedEventNs = 50;
 
@@ -52,6 +54,8 @@ internal sealed class V2WatchHandler(
 
     private async ValueTask SendEventsAsync(HttpExchange exchange, V2Watcher watcher, bool isStream, bool hasHints)
     {
+        var wasClosed = v3Auth.IsClosed;
+
         // Register for cancellation once per watch, not once per event.
         using var watcherScope = watcher;
         using var abortRegistration = exchange.Aborted.UnsafeRegister(static state => ((V2Watcher)state!).Dispose(), watcher);
@@ -71,6 +75,12 @@ internal sealed class V2WatchHandler(
             if (await next is not { } storeEvent)
             {
                 End(exchange, watcher, hasHints, lastIndex);
+                return;
+            }
+
+            if (!wasClosed && v3Auth.IsClosed)
+            {
+                exchange.Abort(); // The client's next request gets the reason.
                 return;
             }
 

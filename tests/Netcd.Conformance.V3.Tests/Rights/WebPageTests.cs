@@ -1,0 +1,101 @@
+using System.Net.WebSockets;
+using Netcd.TestKit.Clusters;
+using Netcd.TestKit.Processes;
+using Netcd.TestKit.RawHttp;
+
+namespace Netcd.Conformance.V3.Tests.Rights;
+
+/// <summary>Tests which web pages reach the keys, with the headers that browsers and programs send.</summary>
+public sealed class WebPageTests : IDisposable
+{
+    private const string Own = "127.0.0.1:2379";
+    private const string Rebound = "other.example:2379";
+
+    private static readonly (string, string) Language = ("Accept-Language", "en");
+
+    private readonly TemporaryDirectory _directory = new();
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public async Task By_default_only_programs_and_own_pages_reach_the_keys()
+    {
+        using var server = await StartAsync("--advertise-client-urls=http://store.example:2379");
+        foreach (var (who, host, headers, expected) in ((string, string, (string, string)[], string)[])
+        [
+            ("a program", Rebound, [], "200 200"),
+            ("Node's fetch", Rebound, [("Accept-Language", "*"), ("Sec-Fetch-Mode", "cors")], "200 200"),
+            ("an own page", Own, [Language, ("Origin", $"http://{Own}")], "200 200"),
+            ("an own page by name", "store.example:2379", [Language, ("Origin", "http://store.example:2379")], "200 200"),
+            ("an own page behind a proxy that ends TLS", "proxy.example", [("Origin", "https://proxy.example")], "200 200"),
+            ("a foreign page", Own, [Language, ("Origin", "https://other.example")], "403 403"),
+            ("a page at another port", Own, [("Origin", "http://127.0.0.1:8080")], "403 403"),
+            ("a sandboxed page", Own, [("Origin", "null")], "403 403"),
+            ("a rebound page", Rebound, [Language, ("Origin", $"http://{Rebound}")], "403 403"),
+            ("a rebound page that reads", Rebound, [Language], "403 200"), // Its POST would have an origin.
+            ("a rebound page that empties the language", Rebound, [("Accept-Language", "")], "403 200"),
+        ])
+        {
+            Assert.Equal((who, expected), (who, await TryBothApisAsync(server, host, headers)));
+        }
+    }
+
+    [Fact]
+    public async Task A_refused_page_writes_nothing_and_is_served_once_the_flag_names_it()
+    {
+        (string, string)[] page = [("Host", Own), ("Origin", "https://other.example")];
+        var put = RawRequest.Create("POST", "/v3/kv/put", page, """{"key":"aw=="}""");
+        using (var server = await StartAsync())
+        {
+            var refusal = await server.SendAsync(put);
+            Assert.Equal("web pages of https://other.example are not allowed; add that origin to --cors\n", refusal.Body);
+            Assert.Null((await server.CallAsync("kv/range", """{"key":"aw=="}"""))["kvs"]);
+            await server.StopAsync();
+        }
+
+        using var open = await StartAsync($"--cors=https://other.example,http://{Rebound}");
+        Assert.Equal(200, (await open.SendAsync(put)).Status);
+        Assert.Equal("200 200", await TryBothApisAsync(open, Rebound, [Language]));
+        Assert.Equal("403 403", await TryBothApisAsync(open, Own, [("Origin", "https://third.example")]));
+    }
+
+    [Fact]
+    public async Task The_console_of_another_member_reads_the_status()
+    {
+        using var server = await StartAsync();
+        foreach (var path in (string[])["/version", "/metrics", "/v2/stats/self"])
+        {
+            var response = await server.SendAsync(RawRequest.Get(path).WithHeader("Origin", "http://10.0.0.2:2378"));
+
+            Assert.Equal(200, response.Status);
+            Assert.Equal("*", Assert.Single(response.Head.Headers, static one => one.Name == "Access-Control-Allow-Origin").Value);
+        }
+    }
+
+    /// <summary>Libraries name the server as the origin, under any of its names.</summary>
+    [Theory]
+    [InlineData("X-Program", 101)]
+    [InlineData("Accept-Language", 403)]
+    public async Task A_WebSocket_under_an_unknown_name_is_opened_only_for_a_program(string header, int status)
+    {
+        using var server = await StartAsync();
+        using var socket = new ClientWebSocket { Options = { CollectHttpResponseDetails = true } };
+        socket.Options.SetRequestHeader("Host", Rebound);
+        socket.Options.SetRequestHeader("Origin", $"http://{Rebound}");
+        socket.Options.SetRequestHeader(header, "en");
+
+        await Record.ExceptionAsync(() => socket.ConnectAsync(new Uri($"ws{server.Options.ClientUrl[4..]}/v3/watch"), default));
+
+        Assert.Equal(status, (int)socket.HttpStatusCode);
+    }
+
+    private static async Task<string> TryBothApisAsync(ServerProcess server, string host, (string, string)[] headers)
+    {
+        var v2 = await server.SendAsync(RawRequest.Create("GET", "/v2/keys/", [("Host", host), .. headers], body: null));
+        var v3 = await server.SendAsync(RawRequest.Create("POST", "/v3/kv/range", [("Host", host), .. headers], """{"key":"aw=="}"""));
+        return $"{v2.Status} {v3.Status}";
+    }
+
+    private Task<ServerProcess> StartAsync(params string[] flags) => ServerProcess.StartAsync(
+        ServerProgram.Netcd(typeof(WebPageTests).Assembly), new ServerOptions { DataDir = _directory.Child("data"), Extra = flags });
+}

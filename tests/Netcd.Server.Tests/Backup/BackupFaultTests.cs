@@ -398,7 +398,7 @@ public sealed class BackupFaultTests : IDisposable
             Archive, options => options with { Archive = options.Archive! with { Url = url } }, isDown: false, "a");
 
         await run.PutAsync("key", "value");
-        await run.UntilAsync("a reports it", () => run.Log.Count("--backup-url is invalid: it looks like a mistyped URL") > 0);
+        await run.UntilAsync("its archiver reports it too", () => run.Log.Count("is invalid: it looks like a mistyped URL") > 1);
 
         Assert.True(run.Cluster["a"].ArchiveStatus is { IsWriter: true, BehindSince: not null, LastWrite: null });
         Assert.False(Directory.Exists(url));

@@ -186,7 +186,9 @@ public sealed class ContinuousBackupTests : IDisposable
         await File.WriteAllTextAsync(Path.Combine(Archive.Url, "log", "notes.txt"), "of the operator");
         var others = Directory.GetFiles(Archive.Url, "*", SearchOption.AllDirectories);
         await using var run = await ArchivedCluster.StartAsync(
-            Archive with { Retention = TimeSpan.FromHours(4) }, static options => options, "a");
+            Archive with { Retention = TimeSpan.FromHours(4) }, static options => options, isDown: true, "a");
+        run.IsDown = false; // It has not seen the first cluster's backup, beside which it would not bootstrap.
+        await run.WaitForArchiveAsync();
         var own = () =>
             run.Store.ListBases().Where(name => !others.Any(path => path.EndsWith($"{name}", StringComparison.Ordinal))).ToList();
         var (states, oldest) = (new List<(DateTimeOffset Time, string State)>(), own()[0]);

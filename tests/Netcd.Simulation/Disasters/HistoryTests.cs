@@ -69,7 +69,8 @@ public sealed class HistoryTests
             RecoveryPlan.Of([.. reports.Select(static report => SurvivingCopy.Parse(new MemoryStream(report))!)], wanted: null).Verdict);
 
         Start(0);
-        _cluster.Pass(seconds: 60);
+        _cluster.Await("the lockout", () => Hosts[0].Member!.Lockout.IsActive);
+        _cluster.Pass(seconds: 25);
         Assert.Equal([true, false, false], Hosts.Select(static host => host.Member!.Lockout.IsActive));
         Assert.Contains("lost", KeysOf(0));
     }

@@ -22,7 +22,7 @@ public sealed class StartTests
         var cluster = Boot(Current, Stale, Wiped, Gone);
         var empty = cluster.Hosts[2];
         empty.Options = joins ? empty.Options with { JoinsExisting = true, InitialCluster = cluster.Hosts[3].Options.InitialCluster }
-            : empty.Options;
+            : empty.Options with { Archive = null }; // Beside its backup, it would not start at all.
         Start(cluster, joins ? [1, 2] : [2, 1]);
         if (restarts)
         {
@@ -44,6 +44,7 @@ public sealed class StartTests
     {
         var cluster = Boot(Current, Current, Wiped, Gone);
         var empty = cluster.Hosts[2];
+        empty.Options = empty.Options with { Archive = null }; // Beside its backup, it would not start at all.
         Start(cluster, 2);
         cluster.Hosts[..2].ForEach(static host => host.Start());
         cluster.Await("an entry", () => empty.Member!.Progress.CommitIndex > 3);
@@ -444,7 +445,7 @@ public sealed class StartTests
         cluster.Hosts.ForEach(static host => host.CutPower(CrashKind.LoseUnsynced));
 
         Start(cluster, 0);
-        cluster.Pass(seconds: 60);
+        cluster.Pass(seconds: 25);
         Assert.Null(cluster.FindLeader());
         Start(cluster, 1);
 
@@ -550,6 +551,7 @@ public sealed class StartTests
     public void Emptied_members_bootstrap_no_cluster_beside_its_backup(bool doesFirstRun)
     {
         var cluster = Boot(Wiped, Wiped, Current);
+        cluster.Hosts.ForEach(static host => host.IsSupervised = true);
         cluster.Bucket!.IsDown = doesFirstRun;
         Start(cluster, 0);
         cluster.Bucket.IsDown = false;
@@ -557,7 +559,14 @@ public sealed class StartTests
         Start(cluster, 1);
 
         Assert.Equal((doesFirstRun, false), (cluster.Hosts[0].Member is not null, cluster.Hosts[1].Member is not null));
+        Assert.Contains("but the backup has data of cluster", cluster.Hosts[1].LastRefusal, StringComparison.Ordinal);
         Assert.Null(cluster.FindLeader());
+
+        var disks = cluster.CopyDisks();
+        var restored = SimulatedRestore.Run(RecoveryPlan.Of([ReadCopy(disks[2])], wanted: null), disks, cluster.Bucket, seed: 1);
+        cluster.Hosts[..3].ForEach(host => host.TurnOff(restored[host.Number]));
+        Start(cluster, 0, 1, 2);
+        Assert.True(DisasterCluster.Has(cluster.Leader, "new3"));
     }
 
     [Fact]

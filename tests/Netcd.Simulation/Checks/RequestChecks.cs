@@ -1,6 +1,7 @@
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
 using Netcd.Server.Entries;
+using Netcd.Wire;
 
 namespace Netcd.Simulation.Checks;
 
@@ -65,8 +66,15 @@ internal sealed class RequestChecks
         }
 
         request.CommittedAs = id;
-        _committed.Add(request);
+        if (WritesKeys(entry))
+        {
+            _committed.Add(request);
+        }
     }
+
+    /// <summary>A leader's own duties, such as compactions and expiries, have no place among its clients' writes.</summary>
+    private static bool WritesKeys(Entry entry) => entry.Type == EntryType.Normal && DecodedEntry.Of(entry) is var (envelope, v2, _)
+        && (v2 is { Method: not V2Method.Sync } || envelope.Kind is EntryKind.Put or EntryKind.DeleteRange or EntryKind.Txn);
 
     /// <summary>The network may reorder any two messages. So only a request counts that was sent before the repeat.</summary>
     private static bool HasOvertaken(Request other, Request repeated) =>

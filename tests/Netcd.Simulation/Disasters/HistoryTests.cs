@@ -55,6 +55,8 @@ public sealed class HistoryTests
         var images = _cluster.CopyDisks();
         Start(1, 2, 0);
         _cluster.Write("lost");
+        _cluster.AddUser("takes-an-entry");
+        _cluster.AddUser("but-no-revision");
         _cluster.Pass(seconds: 1);
         var term = _cluster.Leader.Progress.Term;
         Hosts[0].TurnOff(disk: null);

@@ -550,7 +550,7 @@ public sealed class StartTests
     [InlineData(true)] // The first has bootstrapped while the object store was down, and has no leader.
     public void Emptied_members_bootstrap_no_cluster_beside_its_backup(bool doesFirstRun)
     {
-        var cluster = Boot(Wiped, Wiped, Current);
+        var cluster = Boot(Wiped, Wiped, Current, Gone);
         cluster.Hosts.ForEach(static host => host.IsSupervised = true);
         cluster.Bucket!.IsDown = doesFirstRun;
         Start(cluster, 0);

@@ -29,7 +29,7 @@ internal sealed class RequestChecks
         {
             _requests.Add(data, new Request(requestId, FirstSent: ++_sendings) { LastSent = _sendings, Term = term });
         }
-        else if (request.Term > 0 && request.Term < term)
+        else if (request.Term > 0 && (term == 0 || request.Term < term)) // A repeat is unbound if the new leader is an etcd.
         {
             (request.LastSent, request.Term) = (++_sendings, term);
         }
@@ -72,9 +72,10 @@ internal sealed class RequestChecks
         }
     }
 
-    /// <summary>A leader's own duties, such as compactions and expiries, have no place among its clients' writes.</summary>
+    /// <summary>A leader's own duties, such as compactions and expiries, and reads through the log have no place among the writes.</summary>
     private static bool WritesKeys(Entry entry) => entry.Type == EntryType.Normal && DecodedEntry.Of(entry) is var (envelope, v2, _)
-        && (v2 is { Method: not V2Method.Sync } || envelope.Kind is EntryKind.Put or EntryKind.DeleteRange or EntryKind.Txn);
+        && (v2?.Method is V2Method.Put or V2Method.Post or V2Method.Delete
+            || envelope.Kind is EntryKind.Put or EntryKind.DeleteRange or EntryKind.Txn);
 
     /// <summary>The network may reorder any two messages. So only a request counts that was sent before the repeat.</summary>
     private static bool HasOvertaken(Request other, Request repeated) =>

@@ -87,7 +87,7 @@ internal sealed class V2RejoinClient : IMembersApi, IDisposable
     }
 
     /// <summary>Returns whether a quorum read ends in a server error, as it does without a quorum.</summary>
-    /// <remarks>v3's root may change a netcd's members, but not read its v2 keys. The probe makes such a read without a login.</remarks>
+    /// <remarks>v3's root may change a netcd's members, but may be no v2 user. The probe makes such a read without a login.</remarks>
     /// <exception cref="MemberStartException">There is no response.</exception>
     public async Task<bool> LacksQuorumAsync(CancellationToken cancellationToken)
     {

@@ -27,6 +27,20 @@ public sealed class V3TreeTests(BrowserFixture browser)
     });
 
     [Fact]
+    public Task With_v3_authentication_the_page_opens_on_v3_although_v2_asks_for_a_login_too() =>
+        browser.VisitNewClusterAsync(new BrowserNewContextOptions(), memberCount: 1, async session =>
+    {
+        await session.V3.PutAsync("color", "blue");
+        await session.V3.AddUserAsync("root", role: "root");
+        await session.V3.CallAsync("auth/enable", new { });
+
+        await session.OpenAsync("");
+        await session.LogInAsync("root", "x");
+
+        await session.ExpectRowsAsync("color");
+    });
+
+    [Fact]
     public Task Any_bytes_make_a_key_and_stay_text() => browser.VisitAsync(async session =>
     {
         const string Markup = "<img src=x onerror=alert(1)>";

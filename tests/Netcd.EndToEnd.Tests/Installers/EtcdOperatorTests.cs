@@ -33,6 +33,7 @@ public sealed class EtcdOperatorTests
 
         await first.CallAsync("cluster/member/remove", $$"""{"ID":"{{status["header"]?["member_id"]}}"}""");
         Assert.Equal([first.Name], await first.MemberNamesAsync());
+        Assert.StartsWith("{\"level\"", first.Log, StringComparison.Ordinal); // As etcd's.
     }
 
     private static void Launch(InstallerNode pod, InstallerNode[] all, bool isStandby) => pod.Launch(

@@ -50,9 +50,10 @@ public sealed class TalosTests
             (await first.CallAsync("cluster/member/list", "{}"))["members"]!.AsArray(),
             member => $"{member?["peerURLs"]?[0]}|{member?["isLearner"]}|{member?["name"]}" == $"{second.PeerUrl}|true|");
 
-        // It repeats the promotion for ten minutes unless that succeeds, also if netcd was first.
-        await StartAsync(site, second, Initial("existing", [first, second]));
-        await first.CallAsync("cluster/member/promote", learner);
+        // It repeats the promotion for ten minutes unless that succeeds.
+        Launch(site, second, Initial("existing", [first, second]));
+        await first.RetryAsync("cluster/member/promote", learner);
+        await second.WaitUntilHealthyAsync();
 
         var transfer = learner.Replace("ID", "targetID", StringComparison.Ordinal);
         await first.CallAsync("maintenance/transfer-leadership", transfer);
@@ -67,6 +68,12 @@ public sealed class TalosTests
 
     private static Task StartAsync(InstallerSite site, InstallerNode node, string[] initial)
     {
+        Launch(site, node, initial);
+        return node.WaitUntilHealthyAsync();
+    }
+
+    private static void Launch(InstallerSite site, InstallerNode node, string[] initial)
+    {
         string[] flags =
         [
             $"--name={node.Name}", $"--data-dir={node.DataDir}", .. initial,
@@ -76,7 +83,6 @@ public sealed class TalosTests
             "--feature-gates=InitialCorruptCheck=true", "--feature-gates=CompactHashCheck=true", "--watch-progress-notify-interval=5s",
         ];
         node.Launch(flags, new Dictionary<string, string>());
-        return node.WaitUntilHealthyAsync();
     }
 
     private static string[] TlsFlags(InstallerSite site, string prefix) =>

@@ -1,4 +1,5 @@
 // Chooses the API that the page opens on.
+import { isOn } from './auth.js';
 import { request } from './client.js';
 import { prefixRange } from './v3/bytes.js';
 import { isV3Error } from './v3/gateway.js';
@@ -6,7 +7,7 @@ import { countKeys } from './v3/kv.js';
 import { isAtLearner } from './v3/range.js';
 
 /**
- * Returns v3 if it has keys, and at a learner. Otherwise v2 if that has keys, needs a login, or is the only API.
+ * Returns v3 if it has keys, and at a learner. Otherwise v2 if that has keys, has a login of its own, or is the only API.
  * @returns {Promise<'v2' | 'v3'>}
  */
 export async function findDefaultApi() {
@@ -25,6 +26,6 @@ export async function findDefaultApi() {
   try {
     return (await request('GET', 'v2/keys/', {})).body.node.nodes ? 'v2' : 'v3';
   } catch (error) {
-    return /** @type {{ status?: number }} */ (error).status === 401 ? 'v2' : 'v3';
+    return /** @type {{ status?: number }} */ (error).status === 401 && await isOn().catch(() => false) ? 'v2' : 'v3';
   }
 }

@@ -28,34 +28,21 @@ public sealed class LostMemberTests(V3CtlServer destination) : IClassFixture<V3C
     }
 
     [Fact]
-    public async Task Keep_alive_outlasts_a_restart_of_the_only_member_that_takes_longer_than_the_ttl()
+    public async Task Keep_alive_exits_when_the_ttl_has_passed_without_a_member()
     {
         using var cluster = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(Program, members: 1));
         var member = cluster.Members[0];
         using var client = new NetcdV3Client($"{member.Options.ClientUrl};RequestTimeout=60s");
-        var id = (await client.Leases.GrantAsync(new() { TTL = 5 })).ID;
+        var id = (await client.Leases.GrantAsync(new() { TTL = 10 })).ID;
         using var keeper = EtcdctlV3.Start(member.Options.ClientUrl, ["lease", "keep-alive", $"{id:x}"], NetcdctlProcess.Program);
-        await Poll.UntilAsync("it has renewed twice", () => Renewals() >= 2);
-        var longer = await client.Leases.GrantAsync(new() { TTL = 6 });
-        await using var renewals = client.Leases.KeepAliveAsync(longer.ID).GetAsyncEnumerator();
-        await renewals.MoveNextAsync();
+        await Poll.UntilAsync("it has renewed twice", () => keeper.Output.Split("keepalived").Length > 2);
 
         await member.KillAsync();
-        while (await renewals.MoveNextAsync())
-        {
-            // The client gives up after the longer TTL.
-        }
-
         await Poll.UntilAsync("it warns", () => keeper.Errors.Contains("within its TTL, so it may have expired", StringComparison.Ordinal));
-        var before = Renewals();
-        await member.RestartAsync();
-        await Poll.UntilAsync("it renews again", () => Renewals() > before || keeper.HasExited);
-        Assert.False(keeper.HasExited, keeper.Output);
-        await client.Leases.RevokeAsync(new() { ID = id });
-        Assert.Equal(0, await keeper.WaitForExitAsync());
-        Assert.Equal(1, keeper.Errors.Split("within its TTL").Length - 1); // A revocation is no reason to warn.
+        await member.RestartAsync(); // This renews the lease, so a command that still ran would go on for good.
 
-        int Renewals() => keeper.Output.Split("keepalived").Length - 1;
+        Assert.Equal(0, await keeper.WaitForExitAsync());
+        Assert.EndsWith("expired or revoked.\n", keeper.Output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -183,9 +183,9 @@ public sealed class V3CommandTests(V3CtlServer server) : IClassFixture<V3CtlServ
     [Theory]
     [InlineData("deleted")]
     [InlineData("revoked")]
-    public async Task With_stop_on_loss_a_command_does_not_outlast_its_lock(string name)
+    public async Task A_command_does_not_outlast_its_lock(string name)
     {
-        using var holder = server.Start($"lock {name} --ttl 600 --stop-on-loss -- sh -c 'echo runs; exec sleep 600'");
+        using var holder = server.Start($"lock {name} --ttl 600 -- sh -c 'echo runs; exec sleep 600'");
         await PrintsAsync(holder, "runs");
         var range = Client.V3.Keys.V3KeyRange.Prefix($"{name}/");
         var key = (await server.Client.Keys.RangeAsync(new() { Key = range.Key, RangeEnd = range.End })).Kvs[0];
@@ -196,12 +196,12 @@ public sealed class V3CommandTests(V3CtlServer server) : IClassFixture<V3CtlServ
     }
 
     [Fact]
-    public async Task With_stop_on_loss_the_children_of_a_script_get_the_signal_too()
+    public async Task The_children_of_a_script_that_has_lost_its_lock_get_the_signal_too()
     {
         using var folder = new TemporaryDirectory();
         File.WriteAllText(folder.Child("work.sh"), """trap 'echo "$1 stops"; exit' TERM; sleep 600 & echo "$1 runs"; wait""");
         File.WriteAllText(folder.Child("job.sh"), $"cd {folder.Path}; (sh work.sh orphan &); sh work.sh child; echo finished");
-        using var holder = server.Start($"lock script --ttl 600 --stop-on-loss -- sh {folder.Child("job.sh")}");
+        using var holder = server.Start($"lock script --ttl 600 -- sh {folder.Child("job.sh")}");
         await PrintsAsync(holder, "orphan runs");
         await PrintsAsync(holder, "child runs");
 

@@ -1,3 +1,4 @@
+using Netcd.Client.V3;
 using Netcd.Client.V3.Concurrency;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
@@ -20,7 +21,7 @@ internal static class ConcurrencyCommands
         Flags =
         [
             new(FlagKind.Number, "ttl", "timeout for session", "10"),
-            new(FlagKind.Switch, "stop-on-loss", "Terminate the command if the lock is lost") { IsOfNetcd = true },
+            new(FlagKind.Switch, "stop-on-loss", "Terminate the command if the lock is lost", "true") { IsOfNetcd = true },
         ],
         Run = call =>
         {
@@ -92,17 +93,30 @@ internal static class ConcurrencyCommands
             return await ExternalCommand.RunAsync(program, variables, CancellationToken.None);
         }
 
-        // The watch ends when the key is deleted, when the lease may have run out, and when it is refused.
         expired.ThrowIfCancellationRequested();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(expired);
-        var watching = queue.WaitForDeleteAsync(won.Kvs[0], won.Header.Revision, stop.Token);
+        var watching = WaitForLossAsync(call, queue, won, stop.Token);
         var running = ExternalCommand.RunAsync(program, variables, stop.Token);
         var isLost = await Task.WhenAny(running, watching) == watching || expired.IsCancellationRequested;
         await stop.CancelAsync();
         await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var result = await running;
-        var cause = watching.Exception?.InnerException is { } refusal ? $"cannot be watched ({refusal.Message})" : "was lost";
-        return isLost ? (V3Exit.Failure, $"the lock {cause}, so the command was stopped; check its work before you run it again") : result;
+        return isLost ? (V3Exit.Failure, "the lock was lost, so the command was stopped; check its work before you run it again") : result;
+    }
+
+    /// <summary>Completes when the lock's key is deleted. A watch that is refused proves no loss, so only the lease counts then.</summary>
+    private static async Task WaitForLossAsync(Invocation call, LeaseKeyQueue queue, RangeResponse won, CancellationToken stop)
+    {
+        try
+        {
+            await queue.WaitForDeleteAsync(won.Kvs[0], won.Header.Revision, stop);
+        }
+        catch (NetcdV3Exception refused)
+        {
+            V3Session.Warn(
+                call, "the lock's key cannot be watched, so only the end of its lease stops the command", "error", refused.Message);
+            await Task.Delay(Timeout.Infinite, stop);
+        }
     }
 
     private static async Task<int> ObserveAsync(Invocation call)

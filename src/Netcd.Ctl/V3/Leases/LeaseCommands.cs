@@ -1,4 +1,5 @@
 using Netcd.Client.V3;
+using Netcd.Client.V3.Leases;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
@@ -115,12 +116,17 @@ internal static class LeaseCommands
         var client = await session.ConnectAsync();
         try
         {
-            await LeaseKeeper.RunAsync(
-                client.Options,
-                id,
-                onRenewed: renewal => session.Output.Print(ResultOf(renewal)),
-                onOverdue: () => V3Session.Warn(
-                    call, "no member has renewed the lease within its TTL, so it may have expired", "lease", Hex(id)));
+            LeaseRenewal? last = null;
+            await foreach (var renewal in client.Leases.RenewUntilLostAsync(id, grant: null, CancellationToken.None))
+            {
+                last = renewal;
+                session.Output.Print(ResultOf(renewal.Response));
+            }
+
+            if (last?.Remaining(call.Clock) <= TimeSpan.Zero)
+            {
+                V3Session.Warn(call, "no member has renewed the lease within its TTL, so it may have expired", "lease", Hex(id));
+            }
         }
         catch (NetcdV3Exception failure)
         {

@@ -41,6 +41,11 @@ internal sealed record Command(string Name, string Usage)
     /// <summary>Calls <see cref="Run"/>, as a step of the progress line if it has an <see cref="Activity"/>.</summary>
     public async Task<int> RunWithProgressAsync(Invocation call)
     {
+        if (call.PrintsData)
+        {
+            call.Console.Progress.YieldToData();
+        }
+
         using var step = Activity is null ? null : call.Console.Progress.Begin(Activity);
         return await Run(call);
     }

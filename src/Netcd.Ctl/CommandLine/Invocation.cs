@@ -42,6 +42,11 @@ internal sealed record Invocation(
     /// <summary>Whether to print JSON for commands other than those on keys, which etcdctl never does.</summary>
     public bool WantsJson => Format == "json" && !IsEtcdctl;
 
+    /// <summary>Whether the output has a format for programs, in either command table.</summary>
+    public bool PrintsData => Global.Definitions.Any(static flag => flag.Name == "write-out")
+        ? new[] { Global.Text("write-out"), Variable("ETCDCTL_WRITE_OUT") }.Any(static format => format is "json" or "protobuf" or "fields")
+        : Format == "json";
+
     /// <summary>Returns an environment variable; empty if it is not set.</summary>
     public string Variable(string name) => Variables.GetValueOrDefault(name, "");
 

@@ -74,6 +74,8 @@ internal sealed class Terminal : IDisposable
     /// <summary>Whether the output may appear where the progress is. That of a pipe may, as with <c>| tee log</c>.</summary>
     private bool SharesScreen => IsErrorTerminal && !IsOutputFile;
 
+    public bool IsInBackground() => IsProcessConsole && SystemConsole.Current.IsInBackground();
+
     public int MeasureErrorColumns() => (IsProcessConsole ? SystemConsole.Current.MeasureErrorColumns() : null) ?? DefaultColumns;
 
     /// <summary>Returns the text in a color, if colors are enabled.</summary>

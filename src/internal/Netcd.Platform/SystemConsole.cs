@@ -27,6 +27,9 @@ public abstract class SystemConsole
     /// <summary>Whether standard output is known to be a file, whose content no other program shows meanwhile.</summary>
     public virtual bool IsOutputFile() => false;
 
+    /// <summary>Whether another job, such as a shell with its prompt, has the terminal of standard error.</summary>
+    public virtual bool IsInBackground() => false;
+
     /// <summary>Turns off the echo of standard input, which must be a terminal.</summary>
     public abstract NoEchoInput OpenInputWithoutEcho();
 

@@ -1,4 +1,6 @@
 using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output.Progress;
 
 namespace Netcd.Ctl.Tests.Terminals;
@@ -42,6 +44,29 @@ public sealed class ProgressLineTests : IDisposable
 
         Assert.Empty(piped.Clock.ListDueTimes());
         Assert.Equal("", piped.After(seconds: 10));
+    }
+
+    [Theory]
+    [InlineData(true, "--write-out=json", "", false)]
+    [InlineData(true, "--hex", "json", false)]
+    [InlineData(true, "--write-out=table", "", true)]
+    [InlineData(false, "--output=json", "", false)]
+    [InlineData(false, "--output=simple", "", true)]
+    public async Task Output_for_a_program_on_the_same_terminal_gets_no_line(bool isV3, string flag, string variable, bool isShown)
+    {
+        var global = new ParsedFlags(isV3 ? V3GlobalFlags.All : GlobalFlags.All);
+        Assert.Null(PosixFlagParser.Parse([flag], global));
+        var shown = "";
+        var command = new Command("slow", "")
+        {
+            Activity = "hashing",
+            Run = _ => Task.FromResult((shown = _screen.After(seconds: 5)).Length),
+        };
+
+        await command.RunWithProgressAsync(
+            new Invocation(new([]), global, _screen.Console, new Dictionary<string, string> { ["ETCDCTL_WRITE_OUT"] = variable }));
+
+        Assert.Equal(isShown, shown != "");
     }
 
     [Fact]

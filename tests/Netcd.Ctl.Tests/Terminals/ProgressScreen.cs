@@ -13,6 +13,7 @@ internal sealed class ProgressScreen : IDisposable
         {
             IsErrorTerminal = isTerminal,
             IsInputTerminal = isTerminal,
+            IsOutputTerminal = isTerminal,
             Clock = Clock,
         };
 

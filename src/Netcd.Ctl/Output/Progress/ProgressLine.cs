@@ -82,6 +82,16 @@ internal sealed class ProgressLine(Terminal console, TextWriter errors) : IDispo
         writer.Flush();
     }
 
+    /// <summary>Shows no line beside output for a program. With <c>ssh -t</c>, that program gets both streams as one.</summary>
+    public void YieldToData()
+    {
+        using var scope = _gate.EnterScope();
+        if (console.IsOutputTerminal)
+        {
+            Stop();
+        }
+    }
+
     /// <summary>Erases the line for good.</summary>
     public void Dispose()
     {
@@ -150,6 +160,12 @@ internal sealed class ProgressLine(Terminal console, TextWriter errors) : IDispo
 
     private void Show(string text)
     {
+        if (console.IsInBackground())
+        {
+            _isShown = false; // The line belongs to another job now.
+            return;
+        }
+
         _signals ??= [Register(PosixSignal.SIGINT), Register(PosixSignal.SIGTERM)];
 
         // A full buffer may have put the first half of a line on the screen.

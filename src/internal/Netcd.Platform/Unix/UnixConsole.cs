@@ -26,6 +26,9 @@ internal abstract class UnixConsole(int localFlagsWord) : SystemConsole
         return output.CanSeek;
     }
 
+    public sealed override bool IsInBackground() =>
+        UnixCalls.GetForegroundGroup((int)StandardOutputKind.Error) is > 0 and var group && group != UnixCalls.GetProcessGroup();
+
     public sealed override NoEchoInput OpenInputWithoutEcho() => Silence(new SafeFileHandle(InputDescriptor, ownsHandle: false));
 
     public sealed override NoEchoInput? OpenTerminalWithoutEcho()

@@ -5,7 +5,7 @@
 #   eng/kubernetes.sh burst                   updates of four times the quota, under --compact-near-quota
 #   eng/kubernetes.sh soak [--minutes N]      30 minutes of steady load, in which memory and file size must level off
 #   eng/kubernetes.sh backup                  a deleted namespace comes back, by an undo and by a restore
-#   eng/kubernetes.sh mistakes etcd|netcd     what was deleted comes back without a backup, by each step that undo prints
+#   eng/kubernetes.sh mistakes etcd|netcd     what was deleted comes back without a backup, by each step that undo prints, and stays
 #   eng/kubernetes.sh trial                   netcd as a learner of three etcds, which fails while the API server writes
 #   eng/kubernetes.sh agent                   the backup agent's manifest beside etcd, and a namespace out of its backup
 #   eng/kubernetes.sh tenants                 two API servers on one cluster, of which one runs away into its quota

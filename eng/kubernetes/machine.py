@@ -103,6 +103,8 @@ class Machine:
         self._pods: dict[str, tuple[str, subprocess.Popen[bytes]]] = {}
         self._specs: dict[str, Any] = {}
         self._started: dict[str, tuple[str, str]] = {}
+        self.restarted_pods: tuple[str, ...] = ()  # The exit of any other pod fails the proof.
+        self.exits = 0
         self._failure: Exception | None = None
         self._stopping = threading.Event()
         for folder in ("kubernetes/manifests", "etcd", "bin"):
@@ -193,8 +195,10 @@ class Machine:
             return
         if pod in self._pods:
             running, process = self._pods[pod]
-            require(process.poll() is None, f"{pod} exited with code {process.returncode}: see {self.home}/{pod}.log")
-            if running == manifest:
+            if process.poll() is not None:
+                require(pod in self.restarted_pods, f"{pod} exited with code {process.returncode}: see {self.home}/{pod}.log")
+                self.exits += 1
+            elif running == manifest:
                 return
             process.terminate()
             process.wait(DEADLINE_SECONDS)

@@ -4,7 +4,11 @@ import argparse
 import json
 import os
 import re
+import shutil
+import signal
 import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -13,6 +17,7 @@ from proof import connect, isolate, report
 from undo import CONTROLLER_FLAGS, KUBECONFIG, PAGE, connection, restart_controllers, workload
 
 SNAPSHOT = " --snapshot undo.db"
+MANAGER = "kube-controller-manager"
 Manifest = dict[str, Any]
 
 
@@ -23,19 +28,113 @@ def manifest(version: str, kind: str, name: str, **fields: object) -> Manifest:
 class Mistakes:
     """Each mistake has a namespace of its own, which stands for the manual's prod."""
 
-    def __init__(self, machine: Machine) -> None:
-        self._machine = machine
+    def __init__(self, machine: Machine, standby: Machine) -> None:
+        self._machine, self._standby = machine, standby
         self._space, self._source = "", ""
         (machine.home / "bin/netcdctl").symlink_to(os.environ["NETCDCTL_PROGRAM"])
 
-    def run(self) -> None:
-        for name, self._source in (("revisions", ""), ("snapshot", SNAPSHOT)):
-            for mistake in (self._delete_namespace, self._delete_one_object, self._delete_what_hangs, self._delete_a_folder,
-                            self._create_anew, self._replace_by_force, self._delete_the_owner):
-                self._space = f"{mistake.__name__.strip('_').replace('_', '-')}-{name}"
-                mistake()
-                report(f"{self._space}: everything is back")
+    def run(self, flags: dict[str, list[str]]) -> None:
+        """Begins with one controller manager that holds no election, and goes on with two that do. The flags are the machine's."""
+        self._make_mistakes("revisions", source="")
+        self._lose_pods_without_a_restart()
+        del flags[MANAGER]
         restart_controllers(self._machine)
+        self._start_standby()
+        self._keep_pods()
+        self._outlast_a_restart_of_etcd()
+        self._make_mistakes("snapshot", SNAPSHOT)
+
+    def _make_mistakes(self, name: str, source: str) -> None:
+        self._source = source
+        for mistake in (self._delete_namespace, self._delete_one_object, self._delete_what_hangs, self._delete_a_folder,
+                        self._create_anew, self._replace_by_force, self._delete_the_owner):
+            self._space = f"{mistake.__name__.strip('_').replace('_', '-')}-{name}"
+            mistake()
+            report(f"{self._space}: everything is back")
+
+    def _start_standby(self) -> None:
+        self._machine.restarted_pods = self._standby.restarted_pods = (MANAGER,)
+        shutil.copytree(self._machine.config, self._standby.config, dirs_exist_ok=True, ignore=shutil.ignore_patterns("manifests"))
+        shutil.copy(self._machine.config / f"manifests/{MANAGER}.yaml", self._standby.home)
+        (self._standby.home / f"{MANAGER}.yaml").rename(self._standby.config / f"manifests/{MANAGER}.yaml")
+        wait_until("a leading manager", self._leader)
+        log = self._standby.home / f"{MANAGER}.log"
+        wait_until("a second manager", lambda: log.exists() and b"attempting to acquire" in log.read_bytes())
+
+    def _lose_pods_without_a_restart(self) -> None:
+        """Shows that the check of the next two proofs can fail."""
+        self._delete_deployment("no-election")
+        require("Last, restart kube-controller-manager" in self._undo("--only deployments/web"), "undo does not ask for a restart")
+        pods = self._relabel_a_pod()
+        wait_until("the garbage collector to delete restored pods", lambda: not pods <= self._pods())
+        report("without an election, undo asks for a restart, and the garbage collector deletes restored pods until then")
+
+    def _keep_pods(self) -> None:
+        self._delete_deployment("two-managers")
+        leader, exits = self._leader(), self._count_exits()
+        require("would restart kube-controller-manager" in self._undo("--only deployments/web --dry-run"), "the dry run does not say so")
+        require(self._leader() == leader, "the dry run has taken the Lease")
+        require("Last, restart" not in self._undo("--only deployments/web"), "undo leaves the restart to the operator")
+        require(self._count_exits() == exits + 1, "the leading manager, and only that, must have exited")
+        self._require_lasting_pods()
+        report("with two managers, undo has restarted the leading one, and the restored pods stay")
+
+    def _outlast_a_restart_of_etcd(self) -> None:
+        """In k3s, the member exits with the controller manager."""
+        self._delete_deployment("as-k3s")
+        pod, aside, exits = self._machine.config / "manifests/etcd.yaml", self._machine.home / "etcd.yaml", self._count_exits()
+        with ThreadPoolExecutor() as pool:
+            undoing = pool.submit(self._undo, "--only deployments/web")
+            wait_until("the manager to exit", lambda: self._count_exits() > exits)
+            self._machine.restarted_pods = (MANAGER, "etcd")
+            member = self._machine.process_id("etcd")
+            pod.rename(aside)
+            os.kill(member, signal.SIGKILL)
+            time.sleep(45)  # Longer than the Lease lasts, and than a request waits.
+            aside.rename(pod)
+            require("The cluster does not respond" in undoing.result(), "undo has not met the outage")
+        wait_until("the API server", lambda: self._shell("kubectl get --raw /readyz || true") == "ok")
+        self._require_lasting_pods()
+        report("undo has outlasted a restart of etcd, and the restored pods stay")
+
+    def _delete_deployment(self, space: str) -> None:
+        self._space = space
+        self._install("Retain", self._web())
+        self._kubectl("scale deployment/web --replicas 4")
+        wait_until("4 pods", lambda: len(self._pods()) == 4)
+        self._kubectl("delete deployment/web")
+        wait_until("the garbage collector", lambda: not self._pods())
+
+    def _relabel_a_pod(self) -> set[str]:
+        """The garbage collector then examines the replica set and its pods. Returns the other pods."""
+        wait_until("4 pods", lambda: len(self._pods()) == 4)
+        pods = self._pods()
+        self._kubectl(f"label {pods.pop()} app=debug --overwrite")
+        return pods
+
+    def _require_lasting_pods(self) -> None:
+        """The managers start their garbage collector late, so this first sees it work."""
+        wait_until("4 pods", lambda: len(self._pods()) == 4)
+        before = self._read_state()
+        self._kubectl("create configmap owner")
+        uid = self._kubectl("get configmap/owner --output jsonpath={.metadata.uid}")
+        owner = {"apiVersion": "v1", "kind": "ConfigMap", "name": "owner", "uid": uid}
+        dependent = manifest("v1", "ConfigMap", "", metadata={"name": "dependent", "ownerReferences": [owner]})
+        self._kubectl(f"create --filename - <<'END'\n{json.dumps(dependent)}\nEND")
+        self._kubectl("delete configmap/owner")
+        wait_until("a working garbage collector", lambda: "dependent" not in self._kubectl("get configmaps --output name"))
+        pods = self._relabel_a_pod()
+        time.sleep(10)  # The garbage collector gets time to do harm.
+        require(pods <= self._pods() and before == self._read_state(), "restored objects were deleted again")
+
+    def _pods(self) -> set[str]:
+        return set(self._kubectl("get pods --selector app=web --output name").split())
+
+    def _leader(self) -> str:
+        return self._shell(f"kubectl get --namespace kube-system lease/{MANAGER} --ignore-not-found -o jsonpath={{.spec.holderIdentity}}")
+
+    def _count_exits(self) -> int:
+        return self._machine.exits + self._standby.exits
 
     def _delete_namespace(self) -> None:
         before = self._install("Delete", self._web())
@@ -173,16 +272,19 @@ def main() -> int:
     # No compaction may fall between a mistake and its undo. One mistake makes its own.
     flags = CONTROLLER_FLAGS | {"kube-apiserver": ["--etcd-compaction-interval=0"]}
     machine = Machine(1, arguments.work, arguments.netcd, extra_flags=flags)
+    standby = Machine(2, arguments.work, arguments.netcd, pods=(MANAGER,), extra_flags={})
     try:
         machine.follow("A new cluster with stacked members", lambda commands: with_etcd(commands) if is_etcd else commands)
         connect(machine)
         require(machine.runs_netcd() != is_etcd, f"the member is no {arguments.image}")
-        Mistakes(machine).run()
+        Mistakes(machine, standby).run(flags)
         machine.check_pods()
+        standby.check_pods()
     except (ProofError, OSError) as failure:
         print(f"kubernetes: mistakes failed: {failure}\nThe logs are in {arguments.work}.", file=sys.stderr)
         return 1
     finally:
+        standby.stop()
         machine.stop()
     return 0
 

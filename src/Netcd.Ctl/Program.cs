@@ -89,19 +89,10 @@ internal static class Program
         var v2 = V2Commands(name);
         var map = name == "netcdctl" ? new CommandMap(v2) : null;
         var v3 = V3Commands.Etcdctl(name, () => AllCommands(name));
-        var selector = new ApiSelector(v2, v3);
-        var (command, isV3, notice) = selector.Select(arguments, variables);
+        (var command, var isV3, arguments, var api) = await new ApiSelector(v2, v3).SelectAsync(arguments, console, variables);
         if (isV3)
         {
-            try
-            {
-                var v3Tool = new V3CommandLineTool(v3) { IsGuessed = notice is not null, Map = map };
-                return await v3Tool.RunAsync(arguments, console, variables);
-            }
-            catch (V2MeantException meant)
-            {
-                (arguments, notice) = ([.. arguments, .. meant.Flags], V2Notice.Because(meant.Message));
-            }
+            return await new V3CommandLineTool(v3) { Map = map }.RunAsync(arguments, console, variables);
         }
 
         var isOwn = command is { IsEtcdctlCommand: false };
@@ -122,17 +113,9 @@ internal static class Program
         {
             Aliases = isOwn ? FlagAliases.OfOwnCommands : ParsedFlags.NoAliases,
             Map = map,
-            Notice = notice,
-            MayFallBackToV3 = selector.MayFallBackToV3(arguments, variables),
+            Api = api,
         };
-        try
-        {
-            return await tool.RunAsync(arguments, console, variables);
-        }
-        catch (V3MeantException)
-        {
-            return await new V3CommandLineTool(v3).RunAsync(arguments, console, variables);
-        }
+        return await tool.RunAsync(arguments, console, variables);
     }
 
     /// <summary>Merges both tables for shell completion.</summary>

@@ -52,6 +52,8 @@ public sealed class BothApisFixture : IAsyncLifetime, IDisposable
 
         public Task<CtlResult> RunAsync(params string[] arguments) => Netcdctl.RunAtAsync(Url, arguments);
 
+        public Task<CtlResult> RunV2Async(params string[] arguments) => Netcdctl.RunV2AtAsync(Url, arguments);
+
         public Task<PutResponse> PutAsync(string key, string value, long lease = 0) =>
             V3.Keys.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(value), Lease = lease });
 

@@ -18,6 +18,11 @@ internal static class Netcdctl
     public static Task<CtlResult> RunAtAsync(string endpoints, params string[] arguments) =>
         RunAsync("netcdctl", ["--endpoints", endpoints, .. TimeoutFlags, .. arguments], input: "");
 
+    /// <summary>The same with <c>ETCDCTL_API=2</c>.</summary>
+    public static Task<CtlResult> RunV2AtAsync(string endpoints, params string[] arguments) => RunAsync(
+        "netcdctl", ["--endpoints", endpoints, .. TimeoutFlags, .. arguments], input: "",
+        new Dictionary<string, string> { ["ETCDCTL_API"] = "2" });
+
     public static Task<CtlResult> RunAsync(string name, IEnumerable<string> arguments, string input) =>
         RunAsync(name, arguments, input, new Dictionary<string, string>());
 

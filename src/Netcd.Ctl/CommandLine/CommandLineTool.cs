@@ -26,11 +26,8 @@ internal sealed class CommandLineTool(
     /// <summary>The program's help; null for that of etcdctl.</summary>
     public CommandMap? Map { get; init; }
 
-    /// <summary>What to say about the choice of the v2 API.</summary>
-    public V2Notice? Notice { get; init; }
-
-    /// <inheritdoc cref="ApiSelector.MayFallBackToV3"/>
-    public bool MayFallBackToV3 { get; init; }
+    /// <inheritdoc cref="Invocation.Api"/>
+    public EtcdApi? Api { get; init; }
 
     private bool IsEtcdctl => name == "etcdctl";
 
@@ -59,12 +56,7 @@ internal sealed class CommandLineTool(
             return PrintHelp(console, $"{name} version: {version}\nAPI version: 2\n");
         }
 
-        var call = new Invocation(new ParsedFlags([]), global, console, variables)
-        {
-            IsEtcdctl = IsEtcdctl,
-            Notice = Notice,
-            MayFallBackToV3 = MayFallBackToV3,
-        };
+        var call = new Invocation(new ParsedFlags([]), global, console, variables) { IsEtcdctl = IsEtcdctl, Api = Api };
         return await DispatchAsync(commands, name, ProgramPage, global.Arguments, call);
     }
 
@@ -100,7 +92,7 @@ internal sealed class CommandLineTool(
 
     private async Task<int> RunGroupAsync(Command group, string path, string[] words, Invocation call)
     {
-        var page = HelpPages.OfGroup(path, group, [Help]) + CommandMap.PointToV3(path);
+        var page = HelpPages.OfGroup(path, group, [Help]) + CommandMap.PointTo(EtcdApi.V3, path);
         var values = new ParsedFlags([Help]);
         if (ParseFlags(words, values) is { } problem)
         {
@@ -132,7 +124,7 @@ internal sealed class CommandLineTool(
 
         if (values.Switch("help"))
         {
-            return PrintHelp(call.Console, HelpPages.OfCommand(path, AsListed(command)) + CommandMap.PointToV3(path));
+            return PrintHelp(call.Console, HelpPages.OfCommand(path, AsListed(command)) + CommandMap.PointTo(EtcdApi.V3, path));
         }
 
         if (values.Arguments.Count > command.ArgumentsMax)
@@ -154,7 +146,6 @@ internal sealed class CommandLineTool(
         }
         catch (CommandException failure)
         {
-            Notice?.Print(call.Console); // The arguments may be those of v3.
             throw call.PasswordHint.Explain(failure);
         }
     }
@@ -220,7 +211,7 @@ internal sealed class CommandLineTool(
         }
 
         var calledAs = $"{path} {command.Name}";
-        return PrintHelp(console, HelpPages.OfCommand(calledAs, AsListed(command)) + CommandMap.PointToV3(calledAs));
+        return PrintHelp(console, HelpPages.OfCommand(calledAs, AsListed(command)) + CommandMap.PointTo(EtcdApi.V3, calledAs));
     }
 
     private static int PrintHelp(Terminal console, string page)

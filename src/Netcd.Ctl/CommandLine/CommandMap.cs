@@ -120,9 +120,9 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
         "recover --report --data-dir /var/lib/etcd/default",
         "recover --backup-url s3://bucket/prod n1.json n2.json n3.json",
         "dump --data-dir /var/lib/etcd/default",
-        "export --api 3 /app app.json",
-        "import --api 3 --dry-run app.json /app",
-        "copy --api 3 /app --to http://10.0.0.9:2379",
+        "export /app app.json",
+        "import --dry-run app.json /app",
+        "copy /app --to http://10.0.0.9:2379",
         "migrate /app --dry-run",
         "completion bash",
     ];
@@ -131,11 +131,11 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
     public static IEnumerable<string> ExamplesOf(string path) =>
         Examples.Select(example => $"netcdctl {example}").Where(example => $"{example} ".StartsWith($"{path} ", StringComparison.Ordinal));
 
-    /// <summary>Returns the last line of v2's help for a command of both APIs. Empty for others, and under the name etcdctl.</summary>
-    public static string PointToV3(string path) =>
+    /// <summary>Returns the last line of the help for a command of both APIs. Empty for others, and under the name etcdctl.</summary>
+    public static string PointTo(EtcdApi other, string path) =>
         path.Split(' ') is ["netcdctl", var name, ..]
         && Groups.SelectMany(group => group.Rows).Any(row => row.Name == name && row.Summary?.Contains('*') == true)
-            ? $"This is the command of the v2 API. For that of v3, run: ETCDCTL_API=3 netcdctl help {name}\n"
+            ? $"Both APIs have this command. For that of v{(int)other}, run: netcdctl help {name} --api {(int)other}\n"
             : "";
 
     /// <summary>Formats the page up to the global flags, which differ between the tables.</summary>
@@ -159,8 +159,8 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
             }
         }
 
-        return page.Append("\n* Both APIs have this command, each with its own keys and users. It uses v2 unless ETCDCTL_API=3 is set,\n")
-            .Append("  or a flag is given that only v3 has.\n\n").ToString();
+        return page.Append("\n* Both APIs have this command, each with its own keys and users. It uses the one that --api or ETCDCTL_API\n")
+            .Append("  names, or else the one in which the cluster has keys or users, or else v3.\n\n").ToString();
     }
 
     /// <summary>A command; without a summary, it has its own.</summary>

@@ -21,17 +21,8 @@ internal sealed record Invocation(
     /// <summary>Whether the command is one of etcdctl's v2 commands.</summary>
     public bool IsEtcdctlCommand { get; init; }
 
-    /// <summary>What to say about the choice of the v2 API; null if there is nothing.</summary>
-    public V2Notice? Notice { get; init; }
-
-    /// <summary>Whether only a certificate variable has chosen v3. Scripts for v2 set those too.</summary>
-    public bool IsV3Guessed { get; init; }
-
-    /// <inheritdoc cref="ApiSelector.MayFallBackToV3"/>
-    public bool MayFallBackToV3 { get; init; }
-
-    /// <summary>Whether the user asked for the v2 API by name, and so needs no note about v3.</summary>
-    public bool IsV2Requested => Variable("ETCDCTL_API") == "2";
+    /// <summary>The API that <c>--api</c> names, or that the command has chosen since; null if there is none yet.</summary>
+    public EtcdApi? Api { get; init; }
 
     /// <summary>Explains a refused login.</summary>
     public PasswordHint PasswordHint { get; } = new();

@@ -14,9 +14,6 @@ internal sealed class V3CommandLineTool(Command root)
 
     public static Command HelpCommand { get; } = new("help", "Help about any command") { Arguments = "[command]" };
 
-    /// <inheritdoc cref="Invocation.IsV3Guessed"/>
-    public bool IsGuessed { get; init; }
-
     /// <inheritdoc cref="CommandLineTool.Map"/>
     public CommandMap? Map { get; init; }
 
@@ -51,7 +48,7 @@ internal sealed class V3CommandLineTool(Command root)
             return PrintHelp(path, values, console);
         }
 
-        var call = new Invocation(values, global, console, variables) { IsEtcdctl = root.Name != "netcdctl", IsV3Guessed = IsGuessed };
+        var call = new Invocation(values, global, console, variables) { IsEtcdctl = root.Name != "netcdctl" };
         try
         {
             return await path.Command.RunWithProgressAsync(call);
@@ -93,7 +90,7 @@ internal sealed class V3CommandLineTool(Command root)
                 V3Exit.Failure, $"unknown command {GoStrings.Quote(typo)} for \"{path.Words}\"; {path.Words} --help lists the commands");
         }
 
-        console.Output.Write(PageOf(path));
+        console.Output.Write(PageOf(path) + CommandMap.PointTo(EtcdApi.V2, path.Words));
         return ExitCode.Success;
     }
 

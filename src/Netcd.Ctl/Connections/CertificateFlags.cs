@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Client;
@@ -17,6 +18,9 @@ namespace Netcd.Ctl.Connections;
 internal static class CertificateFlags
 {
     private const string RsaOid = "1.2.840.113549.1.1.1";
+
+    /// <summary>A command may load its certificates twice, and a pipe can be read only once.</summary>
+    private static readonly ConcurrentDictionary<string, PemFile> Opened = new();
 
     /// <exception cref="CommandException">A file is unreadable or invalid.</exception>
     public static NetcdClientOptions AddTo(NetcdClientOptions options, Invocation call)
@@ -71,7 +75,7 @@ internal static class CertificateFlags
     {
         try
         {
-            return PemFile.Open(file);
+            return Opened.AddOrUpdate(file, PemFile.Open, static (_, known) => known.Reread());
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {

@@ -1,7 +1,6 @@
 using Netcd.Client;
 using Netcd.Client.Members;
 using Netcd.Ctl.CommandLine;
-using Netcd.Raft;
 
 namespace Netcd.Ctl.Connections;
 
@@ -46,12 +45,7 @@ internal sealed class V2Session : IDisposable
             {
                 await cluster.SyncAsync();
             }
-            else
-            {
-                await RequireV2OrYieldAsync(call, cluster.Options);
-            }
 
-            call.Notice?.Print(call.Console);
             cluster.Debug($"Cluster-Endpoints: {string.Join(", ", cluster.Endpoints)}");
             return cluster;
         }
@@ -62,43 +56,16 @@ internal sealed class V2Session : IDisposable
         }
     }
 
-    /// <summary>Checks that v2 is served, if v3 would run the command otherwise.</summary>
-    /// <exception cref="V3MeantException">The member serves only v3.</exception>
-    public static async Task RequireV2OrYieldAsync(Invocation call, NetcdClientOptions options)
-    {
-        if (call.Notice is not { YieldsToV3: true })
-        {
-            return;
-        }
-
-        try
-        {
-            using var client = new NetcdClient(options);
-            await client.Members.ListAsync();
-            await YieldIfClusterLacksV2Async(call, options, CancellationToken.None);
-        }
-        catch (NetcdException problem)
-        {
-            await YieldOrNoteAsync(call, options, problem);
-        }
-    }
-
     /// <summary>Creates a client that keeps the URLs it was given.</summary>
     public static V2Session OpenWithoutSync(Invocation call) => new(call, OptionsOf(call));
+
+    /// <summary>Creates such a client without a login, and so without a prompt for its password. It prints no requests.</summary>
+    public static V2Session OpenAsGuest(Invocation call) => new(call, GuestOptionsOf(call) with { Wrap = null });
 
     /// <summary>Builds the client options from the flags. To reach a single member, replace the endpoints.</summary>
     public static NetcdClientOptions OptionsOf(Invocation call)
     {
-        var timeout = TimeoutOf(call);
-        var options = new NetcdClientOptions
-        {
-            Endpoints = EndpointList.Of(call),
-            RequestTimeout = timeout,
-            ConnectTimeout = timeout,
-            Proxy = EnvironmentProxy.Find(call),
-            Wrap = call.Global.Switch("debug") ? sockets => new CurlPrinter(sockets, call.Console.Errors) : null,
-        };
-        options = CertificateFlags.AddTo(options, call);
+        var options = GuestOptionsOf(call);
         return Credentials.OfCommand(call) is (var name, var password) ? options with { UserName = name, Password = password } : options;
     }
 
@@ -123,6 +90,20 @@ internal sealed class V2Session : IDisposable
 
     private IEnumerable<string> Endpoints => Client.Endpoints.Select(endpoint => endpoint.OriginalString);
 
+    private static NetcdClientOptions GuestOptionsOf(Invocation call)
+    {
+        var timeout = TimeoutOf(call);
+        var options = new NetcdClientOptions
+        {
+            Endpoints = EndpointList.Of(call),
+            RequestTimeout = timeout,
+            ConnectTimeout = timeout,
+            Proxy = EnvironmentProxy.Find(call),
+            Wrap = call.Global.Switch("debug") ? sockets => new CurlPrinter(sockets, call.Console.Errors) : null,
+        };
+        return CertificateFlags.AddTo(options, call);
+    }
+
     private static TimeSpan TotalTimeout(Invocation call) =>
         TimeSpan.FromTicks(Math.Clamp(call.Global.Duration("total-timeout").Ticks, 0, MaxTimeout.Ticks));
 
@@ -132,7 +113,6 @@ internal sealed class V2Session : IDisposable
         try
         {
             var members = await Client.Members.ListAsync(TimeoutToken);
-            await YieldIfClusterLacksV2Async(_call, Options, TimeoutToken);
             var self = await FindSelfAsync(members);
             Uri[] advertised = [.. members.OrderBy(member => member.Id != self).SelectMany(member => member.Endpoints)];
             if (advertised.Length == 0)
@@ -153,7 +133,7 @@ internal sealed class V2Session : IDisposable
         catch (NetcdException problem)
         {
             // A member responded, if only with an error. The command itself will report it.
-            await YieldOrNoteAsync(_call, Options, problem);
+            await ExplainMissingV2Async(problem);
         }
 
         Debug($"got endpoints({string.Join(',', Endpoints)}) after sync");
@@ -177,30 +157,6 @@ internal sealed class V2Session : IDisposable
         catch (NetcdException)
         {
             return null;
-        }
-    }
-
-    /// <summary>etcdctl 3.6 has only v3, so its users set no variable. An unintended v2 write would block a rollback to etcd.</summary>
-    /// <exception cref="V3MeantException">v3 would run the command otherwise, and the cluster is of version 3.6 or later.</exception>
-    private static async Task YieldIfClusterLacksV2Async(Invocation call, NetcdClientOptions options, CancellationToken cancellationToken)
-    {
-        if (call.Notice is not { YieldsToV3: true })
-        {
-            return;
-        }
-
-        try
-        {
-            using var client = new NetcdClient(options with { Wrap = null });
-            if (Version.TryParse((await client.Statistics.GetVersionAsync(cancellationToken)).Cluster, out var cluster)
-                && EtcdFeatures.Of(cluster).LacksV2)
-            {
-                throw new V3MeantException();
-            }
-        }
-        catch (NetcdException)
-        {
-            // A proxy may pass only /v2.
         }
     }
 
@@ -228,20 +184,12 @@ internal sealed class V2Session : IDisposable
         }
     }
 
-    /// <summary>Handles a member that serves v3, but no v2 at this port.</summary>
-    private static async Task YieldOrNoteAsync(Invocation call, NetcdClientOptions options, NetcdException problem)
+    /// <summary>The error of a v2 command would only say "404 page not found".</summary>
+    private async Task ExplainMissingV2Async(NetcdException problem)
     {
-        var yields = call.Notice is { YieldsToV3: true };
-        if ((yields || (!call.IsEtcdctl && call.IsEtcdctlCommand))
-            && await GrpcPort.ProbeAsync(options with { UserName = null }, problem) is not null)
+        if (!_call.IsEtcdctl && _call.IsEtcdctlCommand && await GrpcPort.ProbeAsync(Options with { UserName = null }, problem) is not null)
         {
-            if (yields)
-            {
-                throw new V3MeantException();
-            }
-
-            await V3Fallback.YieldWithoutV2Async(call, options);
-            call.Console.Errors.WriteLine(
+            _call.Console.Errors.WriteLine(
                 "Note: This command uses the v2 API, but the endpoint serves only v3. Set ETCDCTL_API=3 and use a v3 command. If the "
                     + "member has --listen-client-http-urls, v2 may be served there.");
         }

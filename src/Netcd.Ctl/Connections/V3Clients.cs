@@ -26,6 +26,14 @@ internal static class V3Clients
         Proxy = v3.Options.Proxy,
     });
 
+    /// <summary>Converts a failed v3 request to the error of a command.</summary>
+    public static CommandException ErrorOf(NetcdV3Exception problem, string context = "") => new(
+        ExitCode.ServerError,
+        $"{context}Error:  {problem.Message}{(problem.MayHaveBeenApplied ? "\nThe change may have been applied anyway." : "")}")
+    {
+        IsTransient = problem.IsTransient || problem.Message is V3Errors.Compacted or V3Errors.LeaseNotFound,
+    };
+
     public static NetcdV3ClientOptions OptionsOf(Invocation call) => OptionsOf(V2Session.OptionsOf(call));
 
     /// <summary>Converts v2 options. The request timeout keeps its default, because in v3 it covers all failover attempts.</summary>

@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Netcd.Client;
 using Netcd.Client.V3;
-using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Connections;
 
@@ -16,11 +15,11 @@ internal static class V3Probe
     {
         try
         {
-            return await SendOnceAsync(options with { UserName = null }, send, CancellationToken.None);
+            return await SendOnceAsync(options with { UserName = null }, send);
         }
         catch (NetcdV3Exception refused) when (options.UserName is not null && IsDenied(refused))
         {
-            return await SendOnceAsync(options, send, CancellationToken.None);
+            return await SendOnceAsync(options, send);
         }
     }
 
@@ -32,35 +31,16 @@ internal static class V3Probe
         {
             await client.LoginAsync(stop);
             return client.Options;
-        },
-        CancellationToken.None);
-
-    /// <summary>Asks for a note of a v2 command: within <c>--timeout</c>, and without a login, since failed ones are throttled.</summary>
-    /// <returns>Null if there is no response.</returns>
-    /// <exception cref="NetcdV3Exception">The request requires a login.</exception>
-    public static async Task<T?> PeekAsync<T>(Invocation call, V2Session cluster, Func<NetcdV3Client, CancellationToken, Task<T>> send)
-        where T : class
-    {
-        using var timeout = new CancellationTokenSource(V2Session.TimeoutOf(call), call.Clock);
-        try
-        {
-            return await SendOnceAsync(cluster.V3Options with { UserName = null }, send, timeout.Token);
-        }
-        catch (NetcdV3Exception failure) when (!IsDenied(failure))
-        {
-            return null;
-        }
-    }
+        });
 
     /// <summary>Returns whether a login may help. A user is "not found" if the client certificate names none.</summary>
     public static bool IsDenied(NetcdV3Exception refused) =>
         refused.Message is V3Errors.UserEmpty or V3Errors.PermissionDenied or "etcdserver: user name not found";
 
-    private static async Task<T?> SendOnceAsync<T>(
-        NetcdClientOptions options, Func<NetcdV3Client, CancellationToken, Task<T>> send, CancellationToken cancellationToken)
+    private static async Task<T?> SendOnceAsync<T>(NetcdClientOptions options, Func<NetcdV3Client, CancellationToken, Task<T>> send)
         where T : class
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var stop = new CancellationTokenSource();
         var failures = 0;
         using var client = new NetcdV3Client(V3Clients.OptionsOf(options) with
         {

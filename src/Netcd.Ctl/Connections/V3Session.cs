@@ -13,7 +13,6 @@ internal sealed class V3Session : IDisposable
 
     private readonly List<NetcdV3Client> _clients = [];
     private readonly V3FailureLog _failures;
-    private readonly HashSet<Uri?>? _withoutHttp2; // Null unless v3 is only a guess.
 
     /// <param name="call">The invocation.</param>
     /// <param name="waitsForever">Whether the command has no timeout unless <c>--command-timeout</c> is given, as in etcdctl.</param>
@@ -21,7 +20,6 @@ internal sealed class V3Session : IDisposable
     public V3Session(Invocation call, bool waitsForever)
     {
         _failures = new V3FailureLog(call);
-        _withoutHttp2 = call.IsV3Guessed ? [] : null;
         V3Variables.Apply(call);
         Output = new V3Output(call);
         Target = V3Target.OfGlobalFlags(
@@ -122,30 +120,6 @@ internal sealed class V3Session : IDisposable
 
     public void Dispose() => _clients.ForEach(client => client.Dispose());
 
-    private static bool LacksHttp2(Exception? failure) => failure is not null
-        && (failure is HttpRequestException { HttpRequestError: HttpRequestError.VersionNegotiationError }
-            || failure.Message.Contains("does not speak HTTP/2", StringComparison.Ordinal)
-            || LacksHttp2(failure.InnerException));
-
-    /// <exception cref="V2MeantException">v3 was a guess, and no endpoint speaks gRPC.</exception>
-    private void OnFailure(NetcdV3Exception failure)
-    {
-        _failures.Add(failure);
-        if (_withoutHttp2 is null || !LacksHttp2(failure))
-        {
-            return;
-        }
-
-        lock (_withoutHttp2)
-        {
-            _withoutHttp2.Add(failure.Endpoint);
-            if (_withoutHttp2.Count >= Target.Endpoints.Distinct().Count())
-            {
-                throw new V2MeantException("no endpoint serves v3");
-            }
-        }
-    }
-
     private NetcdV3Client CreateClient(V3Target target)
     {
         if (target.Endpoints.Count == 0)
@@ -154,7 +128,7 @@ internal sealed class V3Session : IDisposable
         }
 
         var client = new NetcdV3Client(
-            target.Options with { Endpoints = [.. target.Endpoints.Select(target.UrlOf)], OnTransientFailure = OnFailure });
+            target.Options with { Endpoints = [.. target.Endpoints.Select(target.UrlOf)], OnTransientFailure = _failures.Add });
         lock (_clients)
         {
             _clients.Add(client);

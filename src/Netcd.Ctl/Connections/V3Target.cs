@@ -91,8 +91,7 @@ internal sealed record V3Target(IReadOnlyList<string> Endpoints, NetcdV3ClientOp
             Time = call.Clock,
         };
         var hasTlsFlags = tls.Authorities is not null || tls.Certificate is not null || !flags.Switch($"{prefix}insecure-transport");
-        return new V3Target(
-            endpoints, options, hasTlsFlags || endpoints.Any(endpoint => endpoint.StartsWith("https://", StringComparison.Ordinal)));
+        return new V3Target(endpoints, options, EndpointList.PrefersTls(endpoints, hasTlsFlags));
     }
 
     public static TimeSpan Clamp(TimeSpan time, TimeSpan min) => time < min ? min : time > TimeoutMax ? TimeoutMax : time;
@@ -109,8 +108,7 @@ internal sealed record V3Target(IReadOnlyList<string> Endpoints, NetcdV3ClientOp
 
         try
         {
-            return EndpointList.Parse(
-                PrefersTls && !endpoint.Contains(":/", StringComparison.Ordinal) ? $"https://{endpoint}" : endpoint)[0];
+            return EndpointList.Parse(endpoint, PrefersTls)[0];
         }
         catch (CommandException invalid)
         {

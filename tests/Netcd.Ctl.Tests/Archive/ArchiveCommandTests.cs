@@ -39,13 +39,13 @@ public sealed class ArchiveCommandTests : ContinuousBackupTest
 
         Assert.Equal(
             ["revision 3  PUT ns/b", "revision 5  DELETE ns/b"],
-            (await SucceedAsync("archive", "changes", "ns/b")).TrimEnd().Split('\n').Select(static line => line[26..]));
+            (await SucceedAsync("archive", "changes", "ns/b", "--api", "3")).TrimEnd().Split('\n').Select(static line => line[26..]));
         Assert.Contains(
             "DELETE /app/sub/_hidden", await SucceedAsync("archive", "changes", "/app", "--api", "v2"), StringComparison.Ordinal);
         Assert.Contains("restore as recorded", await SucceedAsync("archive", "verify"), StringComparison.Ordinal);
         Assert.Contains("The backup is current", (await member.RunAsync("doctor")).Output, StringComparison.Ordinal);
 
-        string[] undo = ["--endpoints", member.Url, "undo", "--revision", "4"];
+        string[] undo = ["--endpoints", member.Url, "--api", "3", "undo", "--revision", "4"];
         Assert.StartsWith(
             "+ ns/b: 2\n~ ns/c: wrong -> 3\n- ns/d: new\n3 keys would",
             await SucceedAsync([.. undo, "ns/", "-n"]), StringComparison.Ordinal);
@@ -73,7 +73,7 @@ public sealed class ArchiveCommandTests : ContinuousBackupTest
         Assert.Contains(
             "Choose with --history", (await RunAsync("restore", "--output-file", Folder.Child("x"))).Errors, StringComparison.Ordinal);
         await restored.DeleteAsync("later");
-        await SucceedAsync("--endpoints", restored.Url, "undo", "later", "--revision", $"{later}");
+        await SucceedAsync("--endpoints", restored.Url, "undo", "later", "--api", "3", "--revision", $"{later}");
         Assert.Equal("=1", await restored.ListAsync("later"));
         await File.WriteAllTextAsync(Folder.Child("key"), new string('b', 64));
         Assert.Contains("another key", (await RunAsync("archive", "list")).Errors, StringComparison.Ordinal);
@@ -130,7 +130,8 @@ public sealed class ArchiveCommandTests : ContinuousBackupTest
         await EtcdctlV3.RunAsync(first, "auth", "enable");
         await EtcdctlV3.RunAsync(first, [.. root, "put", "key", "value"]);
         await WaitForAsync("(revision 2,");
-        Assert.EndsWith("PUT key  by root\n", await SucceedAsync("archive", "changes", "key", "--since", "1h"), StringComparison.Ordinal);
+        Assert.EndsWith(
+            "PUT key  by root\n", await SucceedAsync("archive", "changes", "key", "--since", "1h", "--api", "3"), StringComparison.Ordinal);
         await SucceedAsync("archive", "verify");
 
         var (file, next) = (Folder.Child("saved.db"), new ServerOptions { Name = "next", DataDir = Folder.Child("next") });

@@ -42,7 +42,8 @@ public sealed class CommandMapTests
     }
 
     [Theory]
-    [InlineData("", "--total-timeout", "A simple command line client for etcd.")]
+    [InlineData("", "--total-timeout", "A simple command line client for etcd3.")]
+    [InlineData("2", "--total-timeout", "A simple command line client for etcd.")]
     [InlineData("3", "--command-timeout", "A simple command line client for etcd3.")]
     public async Task Only_netcdctl_shows_the_map_and_then_the_flags_of_the_chosen_API(string api, string flag, string etcdctlUsage)
     {

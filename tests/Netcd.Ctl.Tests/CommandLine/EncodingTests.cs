@@ -39,7 +39,7 @@ public sealed class EncodingTests : IDisposable
     {
         var file = Write((CodePagesEncodingProvider.Instance.GetEncoding(codePage) ?? Encoding.Unicode).GetBytes(text));
 
-        var refused = await Netcdctl.RunAtAsync(_member.Url, "import", file);
+        var refused = await Netcdctl.RunV2AtAsync(_member.Url, "import", file);
 
         Assert.Equal(1, refused.ExitCode);
         Assert.StartsWith($"{file} can't be imported: {reason}", refused.Errors, StringComparison.Ordinal);

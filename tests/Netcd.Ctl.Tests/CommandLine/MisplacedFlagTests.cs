@@ -31,7 +31,7 @@ public sealed class MisplacedFlagTests
     [InlineData("--endpoints is treated as an argument, as in etcdctl. Write it", "get", "/a", "--endpoints", "http://127.0.0.1:1")]
     public async Task A_global_flag_after_an_etcdctl_command_gets_a_hint(string prefix, params string[] command) => Assert.StartsWith(
         $"{prefix} before the command: netcdctl --endpoints ... get ...\n",
-        (await Netcdctl.RunAsync("netcdctl", ["--endpoint", DeadEndpoint, .. command], input: "")).Errors,
+        (await Netcdctl.RunAsync("netcdctl", ["--api", "2", "--endpoint", DeadEndpoint, .. command], input: "")).Errors,
         StringComparison.Ordinal);
 
     [Theory]

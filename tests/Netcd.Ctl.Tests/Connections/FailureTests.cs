@@ -19,7 +19,7 @@ public sealed class FailureTests
     {
         var (one, two) = ($"127.0.0.1:{FreePorts.Take()}", $"127.0.0.1:{FreePorts.Take()}");
 
-        var result = await Netcdctl.RunAtAsync($"http://{one},http://{two}", command);
+        var result = await Netcdctl.RunV2AtAsync($"http://{one},http://{two}", command);
 
         Assert.NotEqual(0, result.ExitCode);
         Assert.All([one, two], endpoint => Assert.Contains(endpoint, result.Output + result.Errors, StringComparison.Ordinal));

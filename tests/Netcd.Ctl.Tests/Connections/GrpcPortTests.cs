@@ -31,15 +31,15 @@ public sealed class GrpcPortTests
             Assert.Matches("(?s)1 of 1 members are healthy.*v3 has 1 key", doctor.Output);
             Assert.Equal(endpoints == grpc, doctor.Output.Contains("are not checked", StringComparison.Ordinal));
             Assert.Matches(@"\n\S+ +leader ", (await Netcdctl.RunAtAsync(endpoints, "top", "--count", "1")).Output);
-            Assert.Equal(0, (await Netcdctl.RunAtAsync(endpoints, "endpoint", "health")).ExitCode);
+            Assert.Equal(0, (await Netcdctl.RunV2AtAsync(endpoints, "endpoint", "health")).ExitCode);
         }
 
+        Assert.Equal(0, (await Netcdctl.RunAtAsync(grpc, "endpoint", "health")).ExitCode);
+        Assert.Equal(0, (await Netcdctl.RunAtAsync(http, "endpoint", "health")).ExitCode);
         Assert.Equal("2\n", (await Netcdctl.RunAtAsync(http, "set", "/two", "2")).Output);
         Assert.EndsWith("cluster is healthy\n", (await Netcdctl.RunAtAsync(http, "cluster-health")).Output, StringComparison.Ordinal);
-        Assert.Contains("The v3 API has the key", (await Netcdctl.RunAtAsync(http, "get", "/three")).Errors, StringComparison.Ordinal);
-        Assert.Contains("serves only v3", (await Netcdctl.RunAtAsync(grpc, "get", "/two")).Errors, StringComparison.Ordinal);
-
-        // Under the name etcdctl, a port without v2 selects v3.
+        Assert.Equal("2\n", (await Netcdctl.RunAtAsync(http, "get", "/two")).Output); // Each port serves only one API.
+        Assert.Contains("serves only v3", (await Netcdctl.RunAtAsync(grpc, "ls")).Errors, StringComparison.Ordinal);
         var read = await Netcdctl.RunAsync("etcdctl", ["--endpoints", grpc, .. Netcdctl.TimeoutFlags, "get", "/three"], input: "");
         Assert.Equal((0, "/three\n3\n", ""), (read.ExitCode, read.Output, read.Errors));
 

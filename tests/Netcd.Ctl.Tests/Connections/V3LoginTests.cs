@@ -7,17 +7,9 @@ namespace Netcd.Ctl.Tests.Connections;
 /// <summary>Tests what netcdctl says at a member that has only v3 users, and a port that requires a certificate of no user.</summary>
 public sealed class V3LoginTests(V3LoginTests.Member member) : IClassFixture<V3LoginTests.Member>
 {
-    [Theory]
-    [InlineData("user list")]
-    [InlineData("user remove alice")]
-    [InlineData("role list")]
-    [InlineData("auth disable")]
-    public async Task A_v2_command_says_that_v3_has_users(string line)
-    {
-        var result = await member.RunAsync($"--username root:p {line}");
-
-        Assert.StartsWith("Note: This command uses the v2 API, but v3 has users", result.Errors, StringComparison.Ordinal);
-    }
+    [Fact]
+    public async Task The_users_of_v3_choose_it_for_the_flags_of_v2() =>
+        Assert.StartsWith("alice\n", (await member.RunAsync("--username root:p user list")).Output, StringComparison.Ordinal);
 
     [Theory]
     [InlineData("", "Error: a login is required, but the password in the file {0} is empty\n")]
@@ -58,7 +50,7 @@ public sealed class V3LoginTests(V3LoginTests.Member member) : IClassFixture<V3L
     [Fact]
     public async Task A_v2_command_names_a_missing_certificate()
     {
-        var result = await member.RunSecureAsync("get k");
+        var result = await member.RunSecureAsync("get k --api 2");
 
         Assert.Matches("wants a client certificate.*--cert-file and --key-file", result.Errors);
         Assert.DoesNotContain("require TLS", result.Errors, StringComparison.Ordinal);

@@ -565,7 +565,7 @@ public sealed class DoctorTests
             "role add guest", "role grant guest --path /open* --read", "auth enable",
         })
         {
-            var done = await Netcdctl.RunAtAsync(url, command.Split(' '));
+            var done = await Netcdctl.RunV2AtAsync(url, command.Split(' '));
             Assert.True(done.ExitCode == 0, $"{command}: {done}");
         }
 

@@ -131,7 +131,7 @@ public sealed class ProductionTests
             ProcessClusterOptions.Of(Server, members: 1) with { ExtraFlags = ["--bcrypt-cost=4"] });
         await cluster.WaitUntilPublishedAsync();
         var url = cluster.Members[0].Options.ClientUrl;
-        await Netcdctl.RunAtAsync(url, "user", "add", "root:secret");
+        await Netcdctl.RunV2AtAsync(url, "user", "add", "root:secret");
         await Netcdctl.RunAtAsync(url, "auth", "enable");
 
         Assert.Equal("fault", await LevelAsync("--username", "root:secret"));

@@ -26,7 +26,7 @@ public sealed class SelfReportTests : IDisposable
         using (var first = await ServerProcess.StartAsync(Server, options))
         {
             Assert.False(Warns((await Netcdctl.RunAtAsync(options.ClientUrl, "doctor")).Output));
-            await Netcdctl.RunAtAsync(options.ClientUrl, "user", "add", "root:secret");
+            await Netcdctl.RunV2AtAsync(options.ClientUrl, "user", "add", "root:secret");
 
             var enabled = await Netcdctl.RunAtAsync(options.ClientUrl, "auth", "enable");
 
@@ -48,7 +48,7 @@ public sealed class SelfReportTests : IDisposable
         var options = new ServerOptions { DataDir = _directory.Path, Extra = ["--enable-v2", "--bcrypt-cost=4"] };
         using (var first = await ServerProcess.StartAsync(Server, options))
         {
-            await Netcdctl.RunAtAsync(options.ClientUrl, "user", "add", "root:secret");
+            await Netcdctl.RunV2AtAsync(options.ClientUrl, "user", "add", "root:secret");
             var enabled = await Netcdctl.RunAtAsync(options.ClientUrl, "auth", "enable");
             Assert.Contains("etcdctl auth enable", enabled.Errors, StringComparison.Ordinal);
             await EtcdctlV3.RunAsync(options, "--user=root:secret", "user", "add", "root:v3-secret");

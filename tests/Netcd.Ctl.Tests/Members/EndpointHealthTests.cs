@@ -13,8 +13,8 @@ public sealed class EndpointHealthTests
         using var full = new MockMember { IsHealthy = false };
         var dead = $"http://127.0.0.1:{FreePorts.Take()}";
 
-        var one = await Netcdctl.RunAtAsync(healthy.Url, "endpoint", "health");
-        var all = await Netcdctl.RunAtAsync($"{healthy.Url},{full.Url},{dead}", "endpoint", "health");
+        var one = await Netcdctl.RunV2AtAsync(healthy.Url, "endpoint", "health");
+        var all = await Netcdctl.RunV2AtAsync($"{healthy.Url},{full.Url},{dead}", "endpoint", "health");
 
         Assert.Equal((0, $"{healthy.Url} is healthy\n"), (one.ExitCode, one.Output));
         Assert.Equal(1, all.ExitCode);
@@ -27,7 +27,7 @@ public sealed class EndpointHealthTests
     {
         using var member = new MockMember { HasSpaceAlarm = true };
 
-        var endpoint = await Netcdctl.RunAtAsync(member.Url, "endpoint", "health");
+        var endpoint = await Netcdctl.RunV2AtAsync(member.Url, "endpoint", "health");
         var doctor = await Netcdctl.RunAtAsync(member.Url, "doctor");
         var cluster = await Netcdctl.RunAtAsync(member.Url, "cluster-health");
 

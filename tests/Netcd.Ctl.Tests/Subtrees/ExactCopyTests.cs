@@ -36,7 +36,7 @@ public sealed class ExactCopyTests(BothApisFixture members) : IClassFixture<Both
             await Member.Server.SendAsync(RawRequest.WithForm("PUT", $"/v2/keys{top}/{key}", $"value={value}"));
         }
 
-        var result = await Member.RunAsync(command switch
+        var result = await Member.RunV2Async(command switch
         {
             "migrate" => [command, top, "--once"],
             "copy" => [command, top, "--once", "--to", Member.Url, "--to-key", $"{top}-copy"],
@@ -48,7 +48,7 @@ public sealed class ExactCopyTests(BothApisFixture members) : IClassFixture<Both
         Assert.All(
             (string[])["value", "gr\ufffdn"],
             key => Assert.Contains($"{top}/{key}: it has bytes", result.Errors, StringComparison.Ordinal));
-        Assert.Equal(0, command == "export" ? (await Member.RunAsync("import", ExportFile, $"{top}-copy")).ExitCode : 0);
+        Assert.Equal(0, command == "export" ? (await Member.RunV2Async("import", ExportFile, $"{top}-copy")).ExitCode : 0);
         Assert.Equal(
             $"text={Text}",
             command == "migrate"
@@ -67,7 +67,7 @@ public sealed class ExactCopyTests(BothApisFixture members) : IClassFixture<Both
         var top = $"/noncharacters-{way}";
         await Keys.SetAsync($"{top}/{Text}", Text);
 
-        var result = await Member.RunAsync(way switch
+        var result = await Member.RunV2Async(way switch
         {
             "migrate" => [way, top, "--once"],
             "copy" => [way, top, "--once", "--to", Member.Url, "--to-key", $"{top}-copy"],
@@ -81,7 +81,7 @@ public sealed class ExactCopyTests(BothApisFixture members) : IClassFixture<Both
             return;
         }
 
-        Assert.Equal(0, way == "copy" ? 0 : (await Member.RunAsync("import", _directory.Child(way), $"{top}-copy")).ExitCode);
+        Assert.Equal(0, way == "copy" ? 0 : (await Member.RunV2Async("import", _directory.Child(way), $"{top}-copy")).ExitCode);
         Assert.Equal(Text, (await Keys.GetAsync($"{top}-copy/{Text}")).Node.Value);
     }
 
@@ -94,11 +94,11 @@ public sealed class ExactCopyTests(BothApisFixture members) : IClassFixture<Both
         await Keys.SetDirectoryAsync("/sub-copy", ForAnHour);
         await Keys.SetDirectoryAsync("/empty", new WriteOptions());
 
-        await Member.RunAsync("export", "/ttl", ExportFile);
-        await Member.RunAsync("import", ExportFile, "/ttl-import");
+        await Member.RunV2Async("export", "/ttl", ExportFile);
+        await Member.RunV2Async("import", ExportFile, "/ttl-import");
         foreach (var (from, to) in ((string, string)[])[("/ttl", "/ttl-copy"), ("/ttl/sub", "/sub-copy"), ("/empty", "/empty-copy")])
         {
-            Assert.Equal(0, (await Member.RunAsync("copy", from, "--once", "--to", Member.Url, "--to-key", to)).ExitCode);
+            Assert.Equal(0, (await Member.RunV2Async("copy", from, "--once", "--to", Member.Url, "--to-key", to)).ExitCode);
         }
 
         string[] directories = ["/ttl-import", "/ttl-copy", "/ttl-copy/sub", "/sub-copy", "/empty-copy"];
@@ -117,10 +117,10 @@ public sealed class ExactCopyTests(BothApisFixture members) : IClassFixture<Both
         File.CreateSymbolicLink(link, ExportFile);
         var obstacle = Directory.CreateDirectory($"{ExportFile}.part");
 
-        Assert.Equal((1, "old"), ((await Member.RunAsync("export", "/private", link)).ExitCode, await File.ReadAllTextAsync(ExportFile)));
+        Assert.Equal((1, "old"), ((await Member.RunV2Async("export", "/private", link)).ExitCode, await File.ReadAllTextAsync(ExportFile)));
 
         obstacle.Delete();
-        Assert.Equal(0, (await Member.RunAsync("export", "/private", link)).ExitCode);
+        Assert.Equal(0, (await Member.RunV2Async("export", "/private", link)).ExitCode);
         Assert.Equal((UnixFileMode)0b110_110_000, File.GetUnixFileMode(ExportFile));
         Assert.Equal("{\n  \"k\": \"v\"\n}\n", await File.ReadAllTextAsync(ExportFile));
     }
@@ -131,7 +131,7 @@ public sealed class ExactCopyTests(BothApisFixture members) : IClassFixture<Both
     {
         await Keys.SetAsync("/private/k", "v");
 
-        Assert.Equal(0, (await Member.RunAsync("export", "/private", ExportFile)).ExitCode);
+        Assert.Equal(0, (await Member.RunV2Async("export", "/private", ExportFile)).ExitCode);
 
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(ExportFile));
     }
@@ -142,7 +142,7 @@ public sealed class ExactCopyTests(BothApisFixture members) : IClassFixture<Both
         await Keys.SetAsync("/descriptor/k", "v");
         await using var open = new FileStream(ExportFile, FileMode.Create, FileAccess.ReadWrite, FileShare.ReadWrite);
 
-        var result = await Member.RunAsync("export", "/descriptor", $"/dev/fd/{open.SafeFileHandle.DangerousGetHandle()}");
+        var result = await Member.RunV2Async("export", "/descriptor", $"/dev/fd/{open.SafeFileHandle.DangerousGetHandle()}");
 
         Assert.Equal((0, new FileInfo(ExportFile).Length), (result.ExitCode, open.Length));
         Assert.NotEqual(0, open.Length);

@@ -91,16 +91,16 @@ public sealed class SubtreeCommandTests : IAsyncLifetime, IDisposable
 
         var copied = await Netcdctl.RunAtAsync(Url, "copy", "--once", top, "--to", other.Options.ClientUrl);
         var exported = await Netcdctl.RunAtAsync(Url, "export", top, file);
-        var imported = await Netcdctl.RunAtAsync(other.Options.ClientUrl, "import", file, $"{top}-again");
+        var imported = await Netcdctl.RunV2AtAsync(other.Options.ClientUrl, "import", file, $"{top}-again");
 
         Assert.True(copied.ExitCode == 0, copied.ToString());
         Assert.StartsWith("1 change was made to the copy, which has 1 key now.\nBoth directories have the same 1 key.",
             copied.Errors, StringComparison.Ordinal);
         Assert.Equal($"1 key of {top} is in {file}.\n", exported.Errors);
         Assert.Equal($"1 change was made to {top}-again; 1 key is as in the file.\n", imported.Errors);
-        Assert.Equal(value, (await Netcdctl.RunAtAsync(other.Options.ClientUrl, "get", key)).Output);
+        Assert.Equal(value, (await Netcdctl.RunV2AtAsync(other.Options.ClientUrl, "get", key)).Output);
         Assert.Equal(value,
-            (await Netcdctl.RunAtAsync(other.Options.ClientUrl, "get", key.Replace(top, $"{top}-again", StringComparison.Ordinal))).Output);
+            (await Netcdctl.RunV2AtAsync(other.Options.ClientUrl, "get", $"{top}-again{key[top.Length..]}")).Output);
     }
 
     [Theory]
@@ -165,6 +165,29 @@ public sealed class SubtreeCommandTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(0, await copy.WaitForExitAsync());
         Assert.Null(await destination.Keys.FindValueAsync("/app/deep/er"));
+    }
+
+    [Fact]
+    public async Task A_copy_neither_begins_beside_keys_of_the_destination_nor_deletes_later_ones()
+    {
+        using var other = await StartAsync("other");
+        using var destination = new NetcdClient(new Uri(other.Options.ClientUrl));
+        await destination.Keys.SetAsync("/app/orders/1", "paid");
+        var refused = await Netcdctl.RunAtAsync(Url, "copy", "/app", "--to", other.Options.ClientUrl, "--once");
+        Assert.Equal((1, null), (refused.ExitCode, await destination.Keys.FindValueAsync("/app/name")));
+        Assert.Contains("has 1 key that the source lacks, such as /app/orders/1.", refused.Errors, StringComparison.Ordinal);
+
+        using var copy = NetcdctlProcess.Start("--endpoints", Url, "copy", "/app", "--to", other.Options.ClientUrl, "--to-key", "/twin");
+        await Poll.UntilLoggedAsync("made to the copy", () => copy.Errors);
+        await destination.Keys.SetAsync("/twin/deep/own", "mine");
+        await Netcdctl.RunAtAsync(Url, "rm", "--recursive", "/app/deep"); // This makes it compare both sides again.
+        await Netcdctl.RunAtAsync(Url, "rmdir", "/app/empty");
+        await SetAsync("/app/last", "z");
+        await WaitForValueAsync(destination, "/twin/last", "z");
+
+        Assert.Equal(
+            "/twin/deep\n/twin/deep/own\n/twin/last\n/twin/name\n/twin/session\n",
+            (await Netcdctl.RunAtAsync(other.Options.ClientUrl, "ls", "--recursive", "--sort", "/twin")).Output);
     }
 
     [Fact]

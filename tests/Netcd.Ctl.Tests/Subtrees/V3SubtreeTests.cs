@@ -5,7 +5,7 @@ using static Netcd.Ctl.Tests.BothApisFixture;
 
 namespace Netcd.Ctl.Tests.Subtrees;
 
-/// <summary>Tests <c>export</c>, <c>import</c>, <c>copy</c> and <c>edit</c> with v3 keys, and their notes about the other API.</summary>
+/// <summary>Tests <c>export</c>, <c>import</c>, <c>copy</c> and <c>edit</c> with v3 keys.</summary>
 [Trait("Tier", "Integration")]
 public sealed class V3SubtreeTests(BothApisFixture members) : IClassFixture<BothApisFixture>, IDisposable
 {
@@ -106,7 +106,6 @@ public sealed class V3SubtreeTests(BothApisFixture members) : IClassFixture<Both
         Assert.EndsWith("same 2 v3 keys in the v3 prefix /. Not copied: 2 keys outside it.\n", copied.Errors, StringComparison.Ordinal);
         Assert.Contains("Skipping 1 key outside the v3 prefix /app/: /app.", exported.Errors, StringComparison.Ordinal);
         Assert.EndsWith("Both sides have the same 4 v3 keys.\n", all.Errors, StringComparison.Ordinal);
-        Assert.Contains("4 keys too: use --api 3 \"\"", (await source.RunAsync("export", "/")).Errors, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -124,29 +123,43 @@ public sealed class V3SubtreeTests(BothApisFixture members) : IClassFixture<Both
     }
 
     [Fact]
-    public async Task No_command_is_silent_about_the_other_API()
+    public async Task Every_command_obeys_the_flag_and_then_the_variable()
     {
         var file = _directory.Child("keys.json");
         await Source.V2.Keys.SetAsync("/both/a", "v2");
         await Source.PutAsync("/both/a", "v3");
         string[][] commands =
         [
-            ["export", "/both", file], ["import", file, "/both"], ["copy", "/both", "--to", Source.Url, "--to-key", "/copy", "--once"],
-            ["edit", "/both/a"],
+            ["export", "/both", file], ["import", file, "/imported"],
+            ["copy", "/imported", "--to", Source.Url, "--to-key", "/copy", "--once"], ["edit", "/copy/a"],
         ];
-        foreach (var (api, note) in new (string[], string)[] { ([], "v3 has 1 key at /both"), (["--api=3"], "v2 has keys at /both") })
+        foreach (var api in new string[][] { [], ["--api=2"] })
         {
             foreach (var command in commands)
             {
                 var result = await Netcdctl.RunAsync(
                     "netcdctl", ["--endpoints", Source.Url, .. Netcdctl.TimeoutFlags, .. command, .. api], input: "",
-                    new Dictionary<string, string> { ["ETCDCTL_API"] = "3", ["EDITOR"] = "true" });
+                    new Dictionary<string, string> { ["ETCDCTL_API"] = "3", ["EDITOR"] = "sed -i s/v/V/" });
 
-                Assert.True(result.ExitCode == 0 && result.Errors.Contains(note, StringComparison.Ordinal), $"{command[0]}: {result}");
+                Assert.True(result.ExitCode == 0, $"{command[0]}: {result}");
             }
         }
 
-        Assert.Equal(("v2", "a=v3"), (await Source.V2.Keys.FindValueAsync("/copy/a"), await Source.ListAsync("/copy/")));
+        Assert.Equal(("V2", "a=V3"), (await Source.V2.Keys.FindValueAsync("/copy/a"), await Source.ListAsync("/copy/")));
+    }
+
+    [Fact]
+    public async Task Copy_deletes_a_key_of_the_destination_only_with_the_flag()
+    {
+        await Source.PutAsync("own/a", "1");
+        await Target.PutAsync("own/order", "paid");
+        string[] copy = ["copy", "--api", "3", "own", "--to", Target.Url, "--once"];
+
+        var refused = await Source.RunAsync(copy);
+
+        Assert.Equal((1, "order=paid"), (refused.ExitCode, await Target.ListAsync("own/")));
+        Assert.Contains("such as own/order. To delete such keys, add --delete.", refused.Errors, StringComparison.Ordinal);
+        Assert.Equal((0, "a=1"), ((await Source.RunAsync([.. copy, "--delete"])).ExitCode, await Target.ListAsync("own/")));
     }
 
     [Fact]
@@ -155,7 +168,7 @@ public sealed class V3SubtreeTests(BothApisFixture members) : IClassFixture<Both
         using var relay = new TcpRelay(Target.Server.Options.ClientPort);
         await Source.PutAsync("live/a", "1");
         await Target.PutAsync("live/stale", "1");
-        using var copy = NetcdctlProcess.Start("--endpoints", Source.Url, "copy", "--api", "3", "live", "--to", relay.Url);
+        using var copy = NetcdctlProcess.Start("--endpoints", Source.Url, "copy", "--api", "3", "live", "--to", relay.Url, "--delete");
         await Target.WaitForAsync("live/", "a=1");
         await Poll.UntilLoggedAsync("which has 1 key now", () => copy.Errors); // A cut before that response ends the command.
 

@@ -31,7 +31,7 @@ public sealed class TerminalTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_password_is_prompted_for_without_echo()
     {
-        using (var terminal = new PseudoTerminal($"{Ctl} user add root"))
+        using (var terminal = new PseudoTerminal($"{Ctl} user add root --api 2"))
         {
             await terminal.WaitForTextAsync("New password: ");
             await terminal.TypeAsync("secrex\u007ft\r"); // Includes a typo and a backspace.
@@ -127,11 +127,23 @@ public sealed class TerminalTests : IAsyncLifetime, IDisposable
         var file = _directory.Child("many.json");
         await File.WriteAllTextAsync(file, $"{{{string.Join(',', Enumerable.Range(0, 200).Select(number => $"\"k{number}\":\"v\""))}}}");
 
-        var (_, screen) = await PseudoTerminal.RunAsync($"{Ctl} import {file} /many");
+        var (_, screen) = await PseudoTerminal.RunAsync($"{Ctl} import --api 2 {file} /many");
         var piped = await Netcdctl.RunAtAsync(Url, "import", "--delete", file, "/again");
 
         Assert.Contains("\r100 of 200", screen, StringComparison.Ordinal);
         Assert.Equal("200 changes were made to /again; 200 keys are as in the file.\n", piped.Errors);
+    }
+
+    [Fact]
+    public async Task A_job_in_the_background_shows_no_progress()
+    {
+        var file = _directory.Child("many.json");
+        await File.WriteAllTextAsync(file, $"{{{string.Join(',', Enumerable.Range(0, 200).Select(number => $"\"k{number}\":\"v\""))}}}");
+
+        var (_, screen) = await PseudoTerminal.RunAsync($"set -m; {Ctl} import --api 2 {file} /many & wait");
+
+        Assert.Contains("200 changes were made", screen, StringComparison.Ordinal);
+        Assert.DoesNotContain("100 of 200", screen, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -58,8 +58,8 @@ public sealed class UndoCommandTests : ContinuousBackupTest
         using var errors = new StringWriter();
         using var console = new Terminal(Stream.Null, output, errors);
         var exitCode = await Program.RunAsync(
-            "netcdctl", ["--endpoints", member.Url, .. Netcdctl.TimeoutFlags, "undo", "m", "--revision", "1", .. Backup], console,
-            S3.Variables);
+            "netcdctl", ["--endpoints", member.Url, .. Netcdctl.TimeoutFlags, "undo", "m", "--revision=1", "--api=3", "--yes", .. Backup],
+            console, S3.Variables);
 
         Assert.Equal((4, "69=meanwhile"), (exitCode, await member.ListAsync("m")));
         Assert.Contains("! m69: changed meanwhile", output.ToString(), StringComparison.Ordinal);
@@ -221,7 +221,7 @@ public sealed class UndoCommandTests : ContinuousBackupTest
         await WaitForAsync("(revision 3,");
         await Task.WhenAll(member.DeleteAsync("/k/a"), member.DeleteAsync("/k/b"), member.V2.Keys.DeleteAsync("/v2/a"));
         await member.V2.Keys.SetAsync("/v2/b", "1");
-        string[] undo = ["--endpoints", member.Url, "undo", "--revision", "3"];
+        string[] undo = ["--endpoints", member.Url, "--api", "3", "undo", "--revision", "3"];
 
         Assert.Contains("prefix /v2/ has room for 0", (await RunAsync([.. undo, "/v2", "--api", "v2"])).Errors, StringComparison.Ordinal);
         Assert.Contains("prefix /k/ has room for 299", (await RunAsync([.. undo, "/k/"])).Errors, StringComparison.Ordinal);
@@ -290,7 +290,7 @@ public sealed class UndoCommandTests : ContinuousBackupTest
         await Task.WhenAll(Enumerable.Range(0, 10).Select(number => member.PutAsync($"prod/{number}", "new")));
         await member.DeleteAsync("prod");
         await WaitForAsync("(revision 13,");
-        string[] undo = ["--endpoints", member.Url, "undo", "prod", "--revision", "2"];
+        string[] undo = ["--endpoints", member.Url, "--api", "3", "undo", "prod", "--revision", "2"];
 
         Assert.Contains("add --exact", (await RunAsync([.. undo, "--dry-run"])).Errors, StringComparison.Ordinal);
         Assert.Contains("is a directory", (await RunAsync([.. undo, "--exact", "--api", "v2"])).Errors, StringComparison.Ordinal);

@@ -1,12 +1,9 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Grpc.Core;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tests.Differential;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.Time;
 
@@ -16,35 +13,46 @@ namespace Netcd.Ctl.Tests.V3;
 [Trait("Tier", "Integration")]
 public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlServer>
 {
-    private const string Hide = ". Set ETCDCTL_API=2 to hide this.\n";
-    private const string V2Despite = "Note: This command uses the v2 API despite ETCDCTL_API=3, because only v2 has ";
-    private const string V2ByDefault =
-        "Note: This command uses the v2 API. Set ETCDCTL_API=3 for v3, whose keys and users are separate, or ETCDCTL_API=2 to hide this.\n";
-
-    private const string V3HasKey =
-        "Note: This command uses the v2 API, and v3 has the key \"/k\". Set ETCDCTL_API=3 for v3, or ETCDCTL_API=2 to hide this.\n";
+    private const string Both =
+        "Error:  the cluster has keys or users in both APIs, so it is unclear which are meant. Set ETCDCTL_API to 2 or 3, or give --api.\n";
 
     [Theory]
-    [InlineData("netcdctl get /k", "two\n" + V3HasKey)]
-    [InlineData("etcdctl get /k", "two\n" + V2ByDefault)]
-    [InlineData("etcdctl get /k --quorum", "two\n")]
+    [InlineData("netcdctl get /k", Both)]
+    [InlineData("etcdctl get /k", Both)]
+    [InlineData("netcdctl watch /k", Both)]
+    [InlineData("netcdctl auth enable", Both)]
+    [InlineData("netcdctl user list", Both)]
+    [InlineData("netcdctl role list", Both)]
+    [InlineData("netcdctl export /", Both)]
+    [InlineData("netcdctl import - /k", Both)]
+    [InlineData("netcdctl edit /k", Both)]
+    [InlineData("netcdctl copy /k", Both)]
+    [InlineData("netcdctl bench", Both)]
+    [InlineData("netcdctl undo /k --revision 2 --backup-url none", Both)]
+    [InlineData("netcdctl archive changes /k --backup-url none", Both)]
+    [InlineData("netcdctl --password-file --hex get /k", Both)] // A value is no flag.
+    [InlineData("netcdctl get /k -- --prefix", Both)]
+    [InlineData("netcdctl --cacert= get /k", Both)] // netcdctl's v2 commands have this flag; those of etcdctl do not.
+    [InlineData("etcdctl --cacert= get /k", "Error: empty string is passed to --cacert option\n")]
     [InlineData("ETCDCTL_API=2 netcdctl get /k", "two\n")]
-    [InlineData("ETCDCTL_API=3 netcdctl get --quorum /k", "two\n" + V2Despite + "--quorum" + Hide)]
-    [InlineData("ETCDCTL_API=3 etcdctl --no-sync get /k", "two\n" + V2Despite + "--no-sync" + Hide)]
-    [InlineData("ETCDCTL_API=3 netcdctl role remove r", V2Despite + "role remove" + Hide + "auth: Role r doesn't exist.\n")]
-    [InlineData("ETCDCTL_API=3 netcdctl -o simple get /k", "/k\nthree\n")]
-    [InlineData("ETCDCTL_CERT=none etcdctl get /k", "Error: KeyFile and CertFile must both be present[key: , cert: none]\n")]
-    [InlineData("ETCDCTL_CERT=none netcdctl get /k", "KeyFile and CertFile must both be present[key: , cert: none]\n")]
     [InlineData("ETCDCTL_API=2 etcdctl get /k", "two\n")]
     [InlineData("ETCDCTL_API=3 etcdctl get /k", "/k\nthree\n")]
-    [InlineData("ETCDCTL_API=3 netcdctl get /k", "/k\nthree\n")]
+    [InlineData("ETCDCTL_API=3 netcdctl -o simple get /k", "/k\nthree\n")]
+    [InlineData("ETCDCTL_API=3 netcdctl --api 2 get /k", "two\n")]
+    [InlineData("ETCDCTL_API=2 netcdctl get /k --api=v3", "/k\nthree\n")]
+    [InlineData("ETCDCTL_API=3 netcdctl --api 2 export /k", "{\n  \"\": \"two\"\n}\n")]
+    [InlineData("netcdctl del --api 3 /none", "0\n")]
+    [InlineData("netcdctl del --api 2 /none", "Error:  only the v3 API can run this command line, so leave out --api 2\n")]
+    [InlineData("netcdctl get --api 4 /k", "Error:  --api is 2 or 3, not 4\n")]
+    [InlineData("etcdctl get /k --quorum", "two\n")]
+    [InlineData("ETCDCTL_API=3 netcdctl get --quorum /k", "two\n")]
+    [InlineData("ETCDCTL_API=3 etcdctl --no-sync get /k", "two\n")]
+    [InlineData("ETCDCTL_API=3 netcdctl role remove r", "auth: Role r doesn't exist.\n")]
+    [InlineData("ETCDCTL_API=2 netcdctl get /k --prefix", "/k\nthree\n")]
     [InlineData("netcdctl get /k --prefix", "/k\nthree\n")]
     [InlineData("netcdctl -wsimple get /k", "/k\nthree\n")]
     [InlineData("netcdctl --user a:b get /k", "/k\nthree\n")]
-    [InlineData("netcdctl --password-file --hex get /k", "two\n" + V3HasKey)] // A value is no flag.
-    [InlineData("netcdctl get /k -- --prefix", "two\n" + V3HasKey)]
-    [InlineData("netcdctl --cacert= get /k", "two\n" + V3HasKey)] // netcdctl's v2 commands have this flag; those of etcdctl do not.
-    [InlineData("etcdctl --cacert= get /k", "Error: empty string is passed to --cacert option\n")]
+    [InlineData("ETCDCTL_CERT=none etcdctl get /k", "Error: KeyFile and CertFile must both be present[key: , cert: none]\n")]
     [InlineData("ETCDCTL_API=2 etcdctl del /none", "0\n")]
     [InlineData("ETCDCTL_API=2 etcdctl auth status", "Authentication Status: false\nAuthRevision: 1\n")]
     [InlineData("etcdctl compact x", "Error: strconv.ParseInt: parsing \"x\": invalid syntax\n")]
@@ -73,161 +81,24 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
     }
 
     [Fact]
-    public async Task A_v2_get_that_misses_says_whether_v3_has_the_key()
+    public async Task A_global_flag_of_v3_does_not_overrule_the_variable()
     {
-        await server.RunAsync("netcdctl put only3 x");
+        var result = await server.RunAsync("ETCDCTL_API=2 netcdctl --user root:p auth enable");
 
-        var (found, missing) = (await server.RunAsync("netcdctl get only3"), await server.RunAsync("netcdctl get nowhere"));
-
-        Assert.Equal((4, "", 4), (found.ExitCode, found.Output, missing.ExitCode));
-        Assert.Matches("^Error:  100: Key not found .*\nThe v3 API has the key \"only3\". Set ETCDCTL_API=3 to read it.\n$", found.Errors);
-        Assert.Matches("^Error:  100: Key not found .*\n$", missing.Errors);
+        Assert.Equal((1, "flag provided but not defined: -user\n"), (result.ExitCode, result.Errors));
     }
 
     [Theory]
-    [InlineData("get /only2/k", "", "the key \"/only2/k\"")]
-    [InlineData("get /only2/ --prefix", "", "keys at \"/only2/\"")]
-    [InlineData("del /only2/k", "0\n", "the key \"/only2/k\"")]
-    public async Task A_v3_command_that_misses_says_that_v2_has_the_key(string line, string output, string found)
+    [InlineData("netcdctl", "help get", "For that of v2, run: netcdctl help get --api 2")]
+    [InlineData("netcdctl", "help get --api 2", "For that of v3, run: netcdctl help get --api 3")]
+    [InlineData("netcdctl", "member list --help", "For that of v2, run: netcdctl help member --api 2")]
+    [InlineData("netcdctl", "help set", "")]
+    [InlineData("etcdctl", "help get", "")]
+    public async Task The_help_of_a_command_that_both_APIs_have_points_to_the_other(string name, string line, string pointer)
     {
-        await server.RunAsync("netcdctl set /only2/k x");
+        var help = await Netcdctl.RunAsync(name, line.Split(' '), input: "");
 
-        var result = await server.RunAsync($"ETCDCTL_API=3 netcdctl {line}");
-
-        Assert.Equal((0, output), (result.ExitCode, result.Output));
-        Assert.Contains($"only v2 has {found}. For v2, set ETCDCTL_API=2", result.Errors, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("", "get /guess/two", "2\n")]
-    [InlineData("", "get /guess/both", "/guess/both\n3\n")]
-    [InlineData("", "get /guess/none", "")]
-    [InlineData("", "get /guess/two --prefix", "")]
-    [InlineData("", "del /guess/two", "0\n")]
-    [InlineData("ETCDCTL_API=3 ", "get /guess/two", "")]
-    public async Task A_certificate_variable_leaves_a_key_to_v2_if_only_v2_has_it(string variable, string line, string output)
-    {
-        using var directory = new TemporaryDirectory();
-        await server.RunAsync("netcdctl set /guess/two 2");
-        await server.RunAsync("netcdctl set /guess/both 2");
-        await server.RunAsync("netcdctl put /guess/both 3");
-
-        var result = await server.RunAsync($"{variable}ETCDCTL_CACERT={WriteCa(directory)} etcdctl {line}");
-
-        Assert.Equal((0, output), (result.ExitCode, result.Output));
-        Assert.Equal(output == "2\n", result.Errors.Contains("uses the v2 API, because v3 lacks the key", StringComparison.Ordinal));
-    }
-
-    [Theory]
-    [InlineData("netcd")]
-    [InlineData("etcd")]
-    public async Task A_key_that_v3_has_deleted_is_not_printed_from_v2(string program)
-    {
-        using var directory = new TemporaryDirectory();
-        var options = new ServerOptions { DataDir = directory.Child("data"), Extra = ["--enable-v2=true"] };
-        using var member = await ServerProcess.StartAsync(
-            program == "etcd" ? ServerProgram.Etcd : ServerProgram.Netcd(typeof(V3CtlServer).Assembly), options);
-        var variables = new Dictionary<string, string> { ["ETCDCTL_CACERT"] = WriteCa(directory) };
-        string[] lines =
-        [
-            "set /moved old", "set /stays old", "put /moved new", "del /moved", "set /app/db/host old", "migrate --once /app",
-            "del /app/db/host",
-        ];
-        foreach (var line in lines)
-        {
-            Assert.Equal(0, (await RunAsync(line)).ExitCode);
-        }
-
-        Assert.Equal((0, "", false), await RunAsync("get /moved"));
-        Assert.Equal((0, "old\n", false), await RunAsync("get /stays"));
-
-        // Now only the state key of the migration shows what v3 has had.
-        await RunAsync("compaction 4");
-        Assert.Equal((0, "", false), await RunAsync("get /app/db/host"));
-        Assert.Equal((0, "old\n", true), await RunAsync("get /stays"));
-
-        async Task<(int ExitCode, string Output, bool IsDoubted)> RunAsync(string line)
-        {
-            var result = await Netcdctl.RunAsync(
-                "etcdctl", ["--endpoints", options.ClientUrl, .. Netcdctl.TimeoutFlags, .. line.Split(' ')], input: "", variables);
-            return (result.ExitCode, result.Output, result.Errors.Contains("may have deleted it", StringComparison.Ordinal));
-        }
-    }
-
-    [Fact]
-    public async Task A_certificate_variable_leaves_an_empty_directory_to_v2()
-    {
-        using var directory = new TemporaryDirectory();
-        await server.RunAsync("netcdctl mkdir /guess-empty");
-
-        var result = await server.RunAsync($"ETCDCTL_CACERT={WriteCa(directory)} etcdctl get /guess-empty");
-
-        Assert.Equal(1, result.ExitCode);
-        Assert.Contains("is a directory", result.Errors, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_certificate_variable_leaves_a_watch_to_v2_if_the_key_is_created_there()
-    {
-        using var directory = new TemporaryDirectory();
-        using var own = new V3CtlServer();
-        using var http = new HttpClient();
-        await own.InitializeAsync();
-        var watching = own.RunAsync($"ETCDCTL_CACERT={WriteCa(directory)} etcdctl watch /later");
-        await Poll.UntilAsync(
-            "a v2 watcher",
-            async () => await http.GetStringAsync(new Uri($"{own.Url}/v2/stats/store")) is var statistics
-                && statistics.Contains("\"watchers\":1", StringComparison.Ordinal) ? statistics : null,
-            () => "");
-
-        await own.RunAsync("netcdctl set /later ready");
-
-        var result = await watching.WaitAsync(Poll.Deadline);
-        Assert.Equal((0, "ready\n"), (result.ExitCode, result.Output));
-    }
-
-    [Fact]
-    public async Task A_certificate_variable_leaves_a_command_to_v2_if_v3_is_not_served()
-    {
-        using var directory = new TemporaryDirectory();
-        var options = new ServerOptions { DataDir = directory.Child("data"), Extra = ["--enable-v3=false"] };
-        using var member = await ServerProcess.StartAsync(ServerProgram.Netcd(typeof(V3CtlServer).Assembly), options);
-        var variables = new Dictionary<string, string> { ["ETCDCTL_CACERT"] = WriteCa(directory) };
-        await RunAsync("set", "/k", "v");
-
-        var (found, missing, members) = (await RunAsync("get", "/k"), await RunAsync("get", "/none"), await RunAsync("member", "list"));
-
-        Assert.Equal((0, "v\n", 4, 0), (found.ExitCode, found.Output, missing.ExitCode, members.ExitCode));
-        Assert.Contains("because no endpoint serves v3", found.Errors, StringComparison.Ordinal);
-
-        Task<CtlResult> RunAsync(params string[] words) =>
-            Netcdctl.RunAsync("etcdctl", ["--endpoints", options.ClientUrl, .. Netcdctl.TimeoutFlags, .. words], input: "", variables);
-    }
-
-    [Theory]
-    [InlineData("user")]
-    [InlineData("role")]
-    public async Task An_empty_v3_list_says_that_v2_has_users(string group)
-    {
-        await server.RunAsync($"netcdctl user add {group}:p");
-
-        var result = await server.RunAsync($"ETCDCTL_API=3 netcdctl {group} list");
-
-        Assert.Equal((0, ""), (result.ExitCode, result.Output));
-        Assert.Contains("v2 has users", result.Errors, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_watch_says_that_the_other_API_has_the_key()
-    {
-        await server.RunAsync("netcdctl set /watched2 x");
-        await server.RunAsync("netcdctl put /watched3 x");
-
-        using var v2 = NetcdctlProcess.Start(["--endpoints", server.Url, "watch", "/watched3"]);
-        using var v3 = server.Start("watch /watched2");
-
-        await Poll.UntilAsync("v2's watch says so", () => v2.Errors.Contains("v3 has the key", StringComparison.Ordinal));
-        await Poll.UntilAsync("v3's watch says so", () => v3.Errors.Contains("only v2 has the key", StringComparison.Ordinal));
+        Assert.Equal(pointer, help.Output.Split("Both APIs have this command. ").ElementAtOrDefault(1)?.TrimEnd() ?? "");
     }
 
     [Fact]
@@ -278,13 +149,4 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
     [InlineData("etcdctl\0get\0--auth-jwt-token=a.b.c\0k\0")]
     public void A_token_is_hidden_from_process_listings(string line) =>
         Assert.Equal(["a.b.c"], ProcessCommandLine.PasswordsIn(Encoding.UTF8.GetBytes(line)).Select(at => line[at]));
-
-    private static string WriteCa(TemporaryDirectory directory)
-    {
-        using var key = ECDsa.Create();
-        using var ca = new CertificateRequest("CN=ca", key, HashAlgorithmName.SHA256)
-            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
-        File.WriteAllText(directory.Child("ca.pem"), ca.ExportCertificatePem());
-        return directory.Child("ca.pem");
-    }
 }

@@ -184,7 +184,7 @@ public sealed class Version37ClusterTests : IDisposable
 
         Assert.Matches($"v2 writes are refused.*{Refusal}", await RunAsync(server, "doctor"));
         Assert.EndsWith("is healthy\n", await RunAsync(server, "endpoint health"), StringComparison.Ordinal);
-        foreach (var write in (string[][])[["set", "/a", "b"], ["role", "add", "r"]])
+        foreach (var write in (string[][])[["set", "/a", "b"], ["role", "add", "r", "--api", "2"]])
         {
             var refused = await Netcdctl.RunAtAsync(server.Options.ClientUrl, write);
             Assert.Contains(Refusal, refused.Errors, StringComparison.Ordinal);

@@ -4,7 +4,7 @@
 keys() {
     netcd --data-dir n1.netcd 2>n1.log &
     curl --retry 60 --retry-delay 1 --retry-all-errors http://127.0.0.1:2379/health 2>/dev/null
-    ETCDCTL_API=3 netcdctl put /app/color blue
-    ETCDCTL_API=3 netcdctl del /app/ --prefix
+    netcdctl put /app/color blue
+    netcdctl del /app/ --prefix
     export REVISION=2
 }

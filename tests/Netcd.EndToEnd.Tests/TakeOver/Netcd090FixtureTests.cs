@@ -30,7 +30,7 @@ public sealed class Netcd090FixtureTests() : ArchivingReleaseFixtureTests("netcd
 
         await Poll.UntilAsync(
             "the backup has the later write",
-            async () => await ArchiveAsync("changes", "later") is var changes && changes.Contains($"{revision}") ? changes : null,
+            async () => await ArchiveAsync("changes", "later", "--api=3") is var listed && listed.Contains($"{revision}") ? listed : null,
             () => process.Errors,
             Poll.Deadline);
 

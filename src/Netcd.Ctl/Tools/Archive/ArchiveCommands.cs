@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.Tools.Undo;
@@ -41,7 +42,7 @@ internal static class ArchiveCommands
                     .. ArchiveFlags.Source,
                     UndoFlags.Snapshot,
                     UndoFlags.SkipHashCheck,
-                    UndoFlags.Api,
+                    ApiChoice.Flag,
                     new(FlagKind.Text, "namespace", "list the objects of this Kubernetes namespace, by kind and name"),
                     new(FlagKind.Text, "since", "the start: a time such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
                     new(FlagKind.Text, "until", "the end, in the same form"),

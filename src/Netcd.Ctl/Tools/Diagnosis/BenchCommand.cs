@@ -40,7 +40,8 @@ internal static class BenchCommand
         var value = new string('x', (int)Math.Clamp(call.Flags.Number("size"), 0, 1_000_000));
         var folder = $"{Parent}/{Guid.NewGuid():n}"; // Unique, so that concurrent runs do not remove each other's keys.
         var stop = interrupted.Token;
-        await (ApiChoice.WritesV3(call) ? RunV3Async(call, folder, value, stop) : RunV2Async(call, folder, value, stop));
+        var isV3 = await ApiChoice.ChooseAsync(call) == EtcdApi.V3;
+        await (isV3 ? RunV3Async(call, folder, value, stop) : RunV2Async(call, folder, value, stop));
         return ExitCode.Success;
     }
 
@@ -89,7 +90,7 @@ internal static class BenchCommand
         }
         catch (NetcdV3Exception problem)
         {
-            throw ApiChoice.ErrorOf(problem);
+            throw V3Clients.ErrorOf(problem);
         }
     }
 

@@ -27,11 +27,11 @@ internal static class V3MemberList
         }
         catch (NetcdV3Exception problem) when (problem.Message == V3Errors.Learner)
         {
-            throw ApiChoice.ErrorOf(problem, "The endpoint is a learner, which lists no members. Give the client URL of a voter.\n");
+            throw V3Clients.ErrorOf(problem, "The endpoint is a learner, which lists no members. Give the client URL of a voter.\n");
         }
         catch (NetcdV3Exception problem) when (problem.Message.StartsWith("etcdserver:", StringComparison.Ordinal))
         {
-            throw ApiChoice.ErrorOf(problem, "The cluster serves only v3, and refuses to list its members. Check --username.\n");
+            throw V3Clients.ErrorOf(problem, "The cluster serves only v3, and refuses to list its members. Check --username.\n");
         }
         catch (NetcdV3Exception)
         {

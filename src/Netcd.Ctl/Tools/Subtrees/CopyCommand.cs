@@ -11,14 +11,19 @@ internal sealed class CopyCommand(Invocation call, IMirror mirror)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
+    /// <summary>The paths that have come from the source. Without <c>--delete</c>, no others are deleted.</summary>
+    private readonly HashSet<string> _copied = new(StringComparer.Ordinal);
+
     public static async Task<int> RunAsync(Invocation call)
     {
         using var interrupted = new CtrlCHandler();
-        IMirror mirror = ApiChoice.WritesV3(call) ? new V3Mirror(call) : await V2Mirror.OpenAsync(call);
+        IMirror mirror = await ApiChoice.ChooseAsync(call) == EtcdApi.V3 ? new V3Mirror(call) : await V2Mirror.OpenAsync(call);
         await using (mirror)
         {
             var copy = new CopyCommand(call, mirror);
-            await copy.ResyncAsync(await mirror.StartAsync());
+            var first = await mirror.StartAsync();
+            copy.RefuseDeletions(first);
+            await copy.ResyncAsync(first);
             try
             {
                 await (call.Flags.Switch("once") ? Task.CompletedTask : copy.FollowAsync(interrupted.Token));
@@ -36,6 +41,26 @@ internal sealed class CopyCommand(Invocation call, IMirror mirror)
     public static NetcdClientOptions TargetOf(Invocation call, NetcdClientOptions source) => call.Flags.Text("to").Length > 0
         ? TargetCluster.OptionsOf(call, source)
         : throw new CommandException(ExitCode.BadArguments, "Error:  --to required: client URLs of the cluster to copy to");
+
+    private void RefuseDeletions(MirrorDiff diff)
+    {
+        if (ListForeign(diff) is [var first, ..] foreign)
+        {
+            throw new CommandException(
+                ExitCode.BadArguments,
+                $"Error:  the destination has {Pluralizer.Keys(foreign.Count)} that the source lacks, such as "
+                    + $"{SingleLine.Escape(first.FullKey(mirror.TargetTop))}. To delete such keys, add --delete. To keep them, copy to "
+                    + "another place with --to-key.\nNothing was changed.");
+        }
+    }
+
+    /// <summary>Lists the deletions that need <c>--delete</c>. A v2 directory that only its keys have brought about is not one.</summary>
+    private List<SubtreeChange> ListForeign(MirrorDiff diff)
+    {
+        SubtreeChange[] deletions = call.Flags.Switch("delete") ? [] : [.. diff.Changes.Where(static change => change.After is null)];
+        var parents = deletions.SelectMany(static change => SubtreeChange.ParentsOf(change.Path)).ToHashSet(StringComparer.Ordinal);
+        return [.. deletions.Where(change => !_copied.Contains(change.Path) && (change.IsValueDeletion || !parents.Contains(change.Path)))];
+    }
 
     private async Task FollowAsync(CancellationToken stop)
     {
@@ -78,12 +103,14 @@ internal sealed class CopyCommand(Invocation call, IMirror mirror)
         {
             await foreach (var changes in mirror.WatchAsync(stop))
             {
+                _copied.UnionWith(changes.Select(static change => change.Path));
                 await mirror.ApplyAsync(changes);
+                _copied.ExceptWith(changes.Where(static change => change.After is null).Select(static change => change.Path));
             }
         }
         catch (NetcdV3Exception problem)
         {
-            throw ApiChoice.ErrorOf(problem);
+            throw V3Clients.ErrorOf(problem);
         }
         catch (NetcdException problem)
         {
@@ -93,14 +120,23 @@ internal sealed class CopyCommand(Invocation call, IMirror mirror)
 
     private async Task ResyncAsync(MirrorDiff diff)
     {
-        await mirror.ApplyAsync(diff.Changes);
-        Say($"{Pluralizer.Of(diff.Changes.Count, "change was", "changes were")} made to the copy, "
-            + $"which has {Pluralizer.Keys(diff.Keys)} now.");
+        var foreign = ListForeign(diff).ToHashSet();
+        var kept = foreign.SelectMany(static change => SubtreeChange.ParentsOf(change.Path).Append("")).ToHashSet(StringComparer.Ordinal);
+        SubtreeChange[] changes = [.. diff.Changes.Where(change => !foreign.Contains(change) && !RemovesKept(change))];
+        _copied.UnionWith(diff.Paths);
+        await mirror.ApplyAsync(changes);
+        _copied.IntersectWith(diff.Paths);
+        Say($"{Pluralizer.Of(changes.Length, "change was", "changes were")} made to the copy, "
+            + $"which has {Pluralizer.Keys(diff.Paths.Count)} now.");
+
+        // A v2 directory would take the foreign keys in it along.
+        bool RemovesKept(SubtreeChange change) =>
+            change is { Before.IsDirectory: true, After: not { IsDirectory: true } } && kept.Contains(change.Path);
     }
 
     private async Task<int> CompareAsync()
     {
-        var (differences, keys, unreadable) = await mirror.DiffAsync();
+        var (differences, paths, unreadable) = await mirror.DiffAsync();
         ChangePrinter.Print(call, differences, mirror.TargetTop);
         foreach (var key in unreadable)
         {
@@ -110,7 +146,7 @@ internal sealed class CopyCommand(Invocation call, IMirror mirror)
         Say(differences.Count > 0
             ? $"{Pluralizer.Of(differences.Count, "key differs", "keys differ")}; something else writes to one of the two sides."
             : unreadable.Count > 0 ? $"The copy is not complete: it lacks {Pluralizer.Keys(unreadable.Count)}."
-            : mirror.DescribeEqual(keys));
+            : mirror.DescribeEqual(paths.Count));
         return differences.Count + unreadable.Count == 0 ? ExitCode.Success : ExitCode.ServerError;
     }
 

@@ -16,7 +16,7 @@ internal static class EditCommand
 {
     public static async Task<int> RunAsync(Invocation call)
     {
-        if (ApiChoice.WritesV3(call))
+        if (await ApiChoice.ChooseAsync(call) == EtcdApi.V3)
         {
             return await V3EditCommand.RunAsync(call);
         }
@@ -24,7 +24,6 @@ internal static class EditCommand
         var key = V2KeyInvocation.KeyOf(call);
         using var cluster = await V2Session.OpenAsync(call);
         var before = await FindAsync(call, cluster, key);
-        await ApiChoice.NoteV3KeysAsync(call, cluster, key, isRecursive: false);
         if (before is { IsDirectory: true })
         {
             throw new CommandException(ExitCode.BadArguments, $"{key}: is a directory");

@@ -11,8 +11,14 @@ internal static class ExportCommand
 {
     public static async Task<int> RunAsync(Invocation call)
     {
-        var (top, entries, exitCode) = await (ApiChoice.IsV3(call) ? ReadV3Async(call) : ReadV2Async(call));
         var file = call.Arguments.Count < 2 ? "-" : call.Arguments[1];
+        if (file == "-")
+        {
+            call.Console.Progress.YieldToData();
+        }
+
+        var isV3 = await ApiChoice.ChooseAsync(call) == EtcdApi.V3;
+        var (top, entries, exitCode) = await (isV3 ? ReadV3Async(call) : ReadV2Async(call));
         var text = SubtreeFile.IsYaml(file) || call.Flags.Switch("yaml")
             ? SubtreeYaml.Write(entries)
             : SubtreeJson.Write(entries, isIndented: file != "-" || !call.WantsJson);
@@ -42,35 +48,26 @@ internal static class ExportCommand
     {
         var top = V2KeyInvocation.KeyOf(call);
         using var cluster = await V2Session.OpenAsync(call);
-        try
+        using var subtree = Subtree.In(cluster, top);
+        var entries = await subtree.ReadAsync(call, cluster.TimeoutToken);
+        var exitCode = entries.Count > 0
+            ? ExitCode.Success
+            : throw new CommandException(ExitCode.ServerError, $"There is no key {top}.");
+        foreach (var entry in entries.Where(entry => entry.IsUnreadable))
         {
-            using var subtree = Subtree.In(cluster, top);
-            var entries = await subtree.ReadAsync(call, cluster.TimeoutToken);
-            var exitCode = entries.Count > 0
-                ? ExitCode.Success
-                : throw new CommandException(ExitCode.ServerError, $"There is no key {top}.");
-            foreach (var entry in entries.Where(entry => entry.IsUnreadable))
-            {
-                call.Console.Errors.WriteLine($"Not exported: {InvalidUtf8.Show(subtree.KeyOf(entry))}: {InvalidUtf8.Reason}.");
-                exitCode = ExitCode.ServerError;
-            }
+            call.Console.Errors.WriteLine($"Not exported: {InvalidUtf8.Show(subtree.KeyOf(entry))}: {InvalidUtf8.Reason}.");
+            exitCode = ExitCode.ServerError;
+        }
 
-            return (top, [.. entries.Where(entry => !entry.IsUnreadable)], exitCode);
-        }
-        finally
-        {
-            await ApiChoice.NoteV3KeysAsync(call, cluster, top, isRecursive: true);
-        }
+        return (top, [.. entries.Where(entry => !entry.IsUnreadable)], exitCode);
     }
 
     private static async Task<(string Top, IReadOnlyList<SubtreeEntry> Entries, int ExitCode)> ReadV3Async(Invocation call)
     {
         var directory = call.Argument(index: 0, "key required");
-        var options = V2Session.OptionsOf(call);
-        using var client = V3Clients.Open(options);
+        using var client = V3Clients.Open(call);
         var subtree = new V3Subtree(client, directory, call.Console.Progress);
-        await ApiChoice.NoteV2KeysAsync(call, options, directory);
-        await ApiChoice.NoteSkippedV3KeysAsync(call, client, subtree.Prefix);
+        await SkippedV3Keys.NoteAsync(call, client, subtree.Prefix);
         return await subtree.ReadAsync() is { Count: > 0 } entries
             ? (subtree.Name, entries, ExitCode.Success)
             : throw new CommandException(ExitCode.ServerError, $"There is no key in {subtree.Name}.");

@@ -26,6 +26,6 @@ internal interface IMirror : IAsyncDisposable
 }
 
 /// <param name="Changes">The changes that make the target equal to the source.</param>
-/// <param name="Keys">The number of keys in the source that can be copied.</param>
+/// <param name="Paths">The keys in the source that can be copied, relative to its top.</param>
 /// <param name="Unreadable">The keys that can be neither copied nor compared.</param>
-internal sealed record MirrorDiff(IReadOnlyList<SubtreeChange> Changes, int Keys, IReadOnlyList<string> Unreadable);
+internal sealed record MirrorDiff(IReadOnlyList<SubtreeChange> Changes, IReadOnlyList<string> Paths, IReadOnlyList<string> Unreadable);

@@ -16,7 +16,7 @@ internal static class ImportCommand
 {
     public static async Task<int> RunAsync(Invocation call)
     {
-        if (ApiChoice.WritesV3(call))
+        if (await ApiChoice.ChooseAsync(call, only: call.Flags.IsGiven("snap") ? EtcdApi.V2 : null) == EtcdApi.V3)
         {
             return await ImportV3Async(call);
         }
@@ -37,7 +37,6 @@ internal static class ImportCommand
         using var cluster = await V2Session.OpenAsync(call);
         using var subtree = Subtree.In(cluster, top);
         var existing = await subtree.ReadAsync(call, cluster.TimeoutToken);
-        await ApiChoice.NoteV3KeysAsync(call, cluster, top, isRecursive: true);
         var changes = SubtreeChange.Diff(existing, wanted, call.Flags.Switch("delete"));
         if (call.Flags.Switch("dry-run"))
         {
@@ -126,10 +125,8 @@ internal static class ImportCommand
                     + "use netcdctl migrate.");
         }
 
-        var options = V2Session.OptionsOf(call);
-        using var client = V3Clients.Open(options);
+        using var client = V3Clients.Open(call);
         var subtree = new V3Subtree(client, directory, call.Console.Progress);
-        await ApiChoice.NoteV2KeysAsync(call, options, directory);
         SubtreeEntry[] absolute = [.. entries.Where(entry => entry.Path.StartsWith('/'))];
         if (absolute is [var doubled, ..] && (directory == "/" || (directory.Length > 0 && absolute.Length == entries.Count)))
         {

@@ -42,6 +42,14 @@ internal sealed record SubtreeChange(SubtreeEntry? Before, SubtreeEntry? After)
         static bool HasName(SubtreeEntry entry) => !InvalidUtf8.IsIn(entry.Path);
     }
 
+    public static IEnumerable<string> ParentsOf(string path)
+    {
+        for (var end = path.LastIndexOf('/'); end > 0; end = path.LastIndexOf('/', end - 1))
+        {
+            yield return path[..end];
+        }
+    }
+
     /// <summary>Returns the full key, for a subtree rooted at <paramref name="top"/>.</summary>
     public string FullKey(string top) => IsV3 ? top + Path : $"{top.TrimEnd('/')}/{Path}".TrimEnd('/');
 
@@ -78,14 +86,6 @@ internal sealed record SubtreeChange(SubtreeEntry? Before, SubtreeEntry? After)
         wanted.SelectMany(entry => ParentsOf(entry.Path)).Except(after.Keys)
             .Where(path => before.GetValueOrDefault(path) is { IsDirectory: true, TimeToLive: not null })
             .Select(path => new SubtreeEntry(path, Value: null, TimeToLive: null));
-
-    private static IEnumerable<string> ParentsOf(string path)
-    {
-        for (var end = path.LastIndexOf('/'); end > 0; end = path.LastIndexOf('/', end - 1))
-        {
-            yield return path[..end];
-        }
-    }
 
     private static string Text(SubtreeEntry entry) =>
         (entry.IsDirectory ? "/" : $" = {Truncate(SingleLine.Escape(entry.Value!))}")

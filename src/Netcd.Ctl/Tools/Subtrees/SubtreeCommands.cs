@@ -38,13 +38,14 @@ internal static class SubtreeCommands
         new("copy", "copy a directory to another cluster, and keep it in sync until CTRL+C")
         {
             Arguments = "<key>",
-            Description = $"It deletes the keys in the target directory that the source lacks. {HiddenKeysNote}",
+            Description = HiddenKeysNote,
             IsEtcdctlCommand = false,
             Flags =
             [
                 ApiChoice.Flag,
                 .. TargetCluster.Flags,
                 new(FlagKind.Text, "to-key", "the target directory, if it differs"),
+                new(FlagKind.Switch, "delete", "also remove the keys in the target directory that the source does not have"),
                 new(FlagKind.Switch, "once", "copy once, compare, and end"),
             ],
             Run = CopyCommand.RunAsync,

@@ -22,11 +22,14 @@ internal static class TargetCluster
     /// <param name="sameCluster">The options of the source, which is the target without <c>--to</c>.</param>
     public static NetcdClientOptions OptionsOf(Invocation call, NetcdClientOptions sameCluster)
     {
-        var options = call.Flags.Text("to") is { Length: > 0 } urls
-            ? sameCluster with { Endpoints = EndpointList.Parse(urls), UserName = null, Password = null, Wrap = null }
-            : sameCluster;
-        options = CertificateFlags.Load(
-            options, call.Flags.Text("to-ca-file"), call.Flags.Text("to-cert-file"), call.Flags.Text("to-key-file"));
+        var options = CertificateFlags.Load(
+            sameCluster, call.Flags.Text("to-ca-file"), call.Flags.Text("to-cert-file"), call.Flags.Text("to-key-file"));
+        if (call.Flags.Text("to") is { Length: > 0 } urls)
+        {
+            var endpoints = EndpointList.Parse(urls, hasCertificates: options.Authorities is not null || options.Certificate is not null);
+            options = options with { Endpoints = endpoints, UserName = null, Password = null, Wrap = null };
+        }
+
         if (call.Flags.Text("to-username") is not { Length: > 0 } user)
         {
             return options;

@@ -44,7 +44,6 @@ internal sealed class V2Mirror(Invocation call, V2Session cluster, Subtree sourc
 
     public async Task<MirrorDiff> StartAsync()
     {
-        await ApiChoice.NoteV3KeysAsync(call, cluster, source.Top, isRecursive: true);
         try
         {
             if (!await source.ExistsAsync())
@@ -85,7 +84,7 @@ internal sealed class V2Mirror(Invocation call, V2Session cluster, Subtree sourc
             .. wanted.Where(entry => entry.IsUnreadable).Select(source.KeyOf),
             .. existing.Where(entry => InvalidUtf8.IsIn(entry.Path)).Select(target.KeyOf),
         ];
-        return new MirrorDiff([.. changes], wanted.Count(entry => !entry.IsUnreadable), unreadable);
+        return new MirrorDiff([.. changes], [.. wanted.Where(entry => !entry.IsUnreadable).Select(entry => entry.Path)], unreadable);
     }
 
     public Task ApplyAsync(IReadOnlyList<SubtreeChange> changes) => ImportCommand.ApplyAsync(call, target, changes, Clients);

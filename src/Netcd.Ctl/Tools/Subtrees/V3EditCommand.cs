@@ -14,9 +14,7 @@ internal static class V3EditCommand
     {
         var name = call.Argument(index: 0, "key required");
         var key = ByteString.CopyFrom(ArgumentBytes.Encode(name));
-        var options = V2Session.OptionsOf(call);
-        using var client = V3Clients.Open(options);
-        await ApiChoice.NoteV2KeysAsync(call, options, name);
+        using var client = V3Clients.Open(call);
         KeyValue? before;
         try
         {
@@ -24,7 +22,7 @@ internal static class V3EditCommand
         }
         catch (NetcdV3Exception problem)
         {
-            throw ApiChoice.ErrorOf(problem);
+            throw V3Clients.ErrorOf(problem);
         }
 
         var value = before is null ? null : ArgumentBytes.Decode(before.Value.Span);

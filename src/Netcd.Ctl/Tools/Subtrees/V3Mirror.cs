@@ -1,4 +1,3 @@
-using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
@@ -11,8 +10,6 @@ namespace Netcd.Ctl.Tools.Subtrees;
 internal sealed class V3Mirror : IMirror
 {
     private readonly Invocation _call;
-    private readonly string _key;
-    private readonly NetcdClientOptions _options;
     private readonly NetcdV3Client _sourceClient;
     private readonly NetcdV3Client _targetClient;
     private readonly V3Subtree _source;
@@ -22,11 +19,12 @@ internal sealed class V3Mirror : IMirror
 
     public V3Mirror(Invocation call)
     {
-        (_call, _key, _options) = (call, call.Argument(index: 0, "key required"), V2Session.OptionsOf(call));
-        (_targetClient, _sourceClient) = (V3Clients.Open(CopyCommand.TargetOf(call, _options)), V3Clients.Open(_options));
-        _source = new V3Subtree(_sourceClient, _key, call.Console.Progress);
+        _call = call;
+        var (key, options) = (call.Argument(index: 0, "key required"), V2Session.OptionsOf(call));
+        (_targetClient, _sourceClient) = (V3Clients.Open(CopyCommand.TargetOf(call, options)), V3Clients.Open(options));
+        _source = new V3Subtree(_sourceClient, key, call.Console.Progress);
         _renewer = new LeaseRenewer(_targetClient, call.Clock);
-        _target = new V3Subtree(_targetClient, call.Flags.IsGiven("to-key") ? call.Flags.Text("to-key") : _key, call.Console.Progress)
+        _target = new V3Subtree(_targetClient, call.Flags.IsGiven("to-key") ? call.Flags.Text("to-key") : key, call.Console.Progress)
         {
             Renewer = call.Flags.Switch("once") ? null : _renewer, // A watch shows the expiry of a lease, but not its renewals.
         };
@@ -38,10 +36,9 @@ internal sealed class V3Mirror : IMirror
 
     public async Task<MirrorDiff> StartAsync()
     {
-        await ApiChoice.NoteV2KeysAsync(_call, _options, _key);
-        _skippedKeys = await ApiChoice.NoteSkippedV3KeysAsync(_call, _sourceClient, _source.Prefix);
+        _skippedKeys = await SkippedV3Keys.NoteAsync(_call, _sourceClient, _source.Prefix);
         var diff = await DiffAsync();
-        if (diff.Keys == 0)
+        if (diff.Paths.Count == 0)
         {
             throw new CommandException(
                 ExitCode.ServerError, $"There is no key in {_source.Name}. Nothing was changed at the other cluster.");
@@ -68,7 +65,8 @@ internal sealed class V3Mirror : IMirror
     public async Task<MirrorDiff> DiffAsync()
     {
         var wanted = await _source.ReadAsync();
-        return new MirrorDiff(V3Subtree.Diff(await _target.ReadAsync(), wanted, prune: true), wanted.Count, []);
+        var changes = V3Subtree.Diff(await _target.ReadAsync(), wanted, prune: true);
+        return new MirrorDiff(changes, [.. wanted.Select(static entry => entry.Path)], []);
     }
 
     public Task ApplyAsync(IReadOnlyList<SubtreeChange> changes) => _target.ApplyAsync(changes);

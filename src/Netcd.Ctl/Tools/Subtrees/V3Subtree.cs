@@ -75,7 +75,7 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory, Progress
         }
         catch (NetcdV3Exception problem)
         {
-            throw ApiChoice.ErrorOf(problem);
+            throw V3Clients.ErrorOf(problem);
         }
     }
 
@@ -141,7 +141,7 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory, Progress
         catch (NetcdV3Exception problem)
         {
             _leasesByTtl.Clear();
-            throw ApiChoice.ErrorOf(
+            throw V3Clients.ErrorOf(
                 problem, $"{done} of {changes.Count} changes are made; the next is of {SingleLine.Escape(Prefix + changes[done].Path)}.\n");
         }
 

@@ -85,7 +85,7 @@ internal static class TrialCommands
         }
         catch (NetcdV3Exception problem)
         {
-            throw ApiChoice.ErrorOf(problem, V3Probe.IsDenied(problem) ? "This command needs --user with the role root.\n" : "");
+            throw V3Clients.ErrorOf(problem, V3Probe.IsDenied(problem) ? "This command needs --user with the role root.\n" : "");
         }
         catch (NetcdException problem)
         {

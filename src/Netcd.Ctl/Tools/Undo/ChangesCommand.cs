@@ -40,11 +40,12 @@ internal sealed class ChangesCommand
         _keys = _registry.Select(key => key == space || (key.Namespace == space.Name && !key.IsEphemeral));
     }
 
-    public static Task<int> RunAsync(Invocation call)
+    public static async Task<int> RunAsync(Invocation call)
     {
+        call = await UndoFlags.ChooseApiAsync(call, CommandSubject.BackupKeys);
         var command = new ChangesCommand(call);
         UndoFlags.RequireSourceOfApi(call);
-        return UndoSource.NamesBackup(call) ? command.ListBackupAsync() : command.ListRevisionsAsync();
+        return await (UndoSource.NamesBackup(call) ? command.ListBackupAsync() : command.ListRevisionsAsync());
     }
 
     private async Task<int> ListRevisionsAsync()
@@ -72,7 +73,7 @@ internal sealed class ChangesCommand
         }
         catch (NetcdV3Exception problem)
         {
-            throw ApiChoice.ErrorOf(problem);
+            throw V3Clients.ErrorOf(problem);
         }
     }
 

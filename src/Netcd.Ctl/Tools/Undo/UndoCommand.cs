@@ -28,7 +28,7 @@ internal static class UndoCommand
         IsEtcdctlCommand = false,
         Flags =
         [
-            .. ArchiveFlags.Source, UndoFlags.Snapshot, UndoFlags.SkipHashCheck, .. ArchiveFlags.PointInTime, UndoFlags.Api,
+            .. ArchiveFlags.Source, UndoFlags.Snapshot, UndoFlags.SkipHashCheck, .. ArchiveFlags.PointInTime, ApiChoice.Flag,
             new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
             new(FlagKind.Switch, "exact", "the argument is one key, not a prefix"),
             new(FlagKind.Text, "namespace", "put back only the missing objects of this Kubernetes namespace; needs no point in time"),
@@ -36,7 +36,7 @@ internal static class UndoCommand
             new(
                 FlagKind.Switch, "allow-conflicts",
                 "also put back a Kubernetes object that fails a check, such as a port in use, and keys that another lease holds"),
-            new(FlagKind.Switch, "yes", "do not ask before Kubernetes objects are rewound without --namespace"),
+            new(FlagKind.Switch, "yes", "rewind Kubernetes objects without --namespace, and let a prefix such as /app include /apple"),
             new(FlagKind.Switch, "other-cluster", "write into a cluster that the backup or the snapshot does not come from"),
             new(FlagKind.Switch, "ignore-quota", "begin even if a quota may stop it halfway"),
         ],
@@ -49,18 +49,18 @@ internal static class UndoCommand
         var prefix = call.Argument(index: 0, "a key or a prefix is required") is { Length: > 0 } text
             ? ArgumentBytes.Encode(text)
             : throw ArchiveFlags.Error("the prefix is empty. To put back all keys, use restore");
-        var (pointInTime, isV2) = (ArchiveFlags.PointInTimeOf(call), UndoFlags.IsV2(call));
-        var space = NamespaceFlags.NamespaceOf(call);
-        RequireFittingFlags(call, pointInTime, isV2, hasNamespace: space is not null);
+        var (pointInTime, space) = (ArchiveFlags.PointInTimeOf(call), NamespaceFlags.NamespaceOf(call));
+        RequireFittingFlags(call, pointInTime, UndoFlags.IsV2(call), hasNamespace: space is not null);
+        call = await UndoFlags.ChooseApiAsync(call, CommandSubject.KeysOrUsers);
         try
         {
-            return await (isV2
+            return await (UndoFlags.IsV2(call)
                 ? ArchiveSession.RunAsync(call, session => RunV2Async(call, session, pointInTime, prefix))
                 : RunV3Async(call, pointInTime, prefix, space));
         }
         catch (NetcdV3Exception problem)
         {
-            throw ApiChoice.ErrorOf(problem, Repeat);
+            throw V3Clients.ErrorOf(problem, Repeat);
         }
         catch (NetcdException problem)
         {

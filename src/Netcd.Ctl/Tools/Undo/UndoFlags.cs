@@ -1,4 +1,5 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
 using Netcd.Ctl.Tools.Archive;
 using Netcd.Ctl.Tools.Undo.Sources;
 
@@ -7,20 +8,21 @@ namespace Netcd.Ctl.Tools.Undo;
 /// <summary>The flags that <c>undo</c> and <c>archive changes</c> have besides those of a continuous backup.</summary>
 internal static class UndoFlags
 {
-    public static readonly CommandFlag Api = new(FlagKind.Text, "api", "the API of the keys: v3 or v2", "v3") { Choices = ["v2", "v3"] };
-
     public static readonly CommandFlag Snapshot =
         new(FlagKind.Text, "snapshot", "read this `file` from snapshot save; without it and --backup-url, the cluster's old revisions");
 
     public static readonly CommandFlag SkipHashCheck =
         new(FlagKind.Switch, "skip-hash-check", "do not verify the checksum of --snapshot, which a copy of member/snap/db lacks");
 
-    public static bool IsV2(Invocation call) => call.Flags.Text("api").ToLowerInvariant() switch
+    /// <summary>Returns the invocation with its API. Only a continuous backup has old v2 keys, and Kubernetes has none.</summary>
+    public static async Task<Invocation> ChooseApiAsync(Invocation call, CommandSubject subject)
     {
-        "v2" or "2" => true,
-        "v3" or "3" => false,
-        var other => throw ArchiveFlags.Error($"--api is v2 or v3, not {other}"),
-    };
+        var needsV3 = !UndoSource.NamesBackup(call) || call.Flags.IsGiven("namespace")
+            || (call.Flags.Find("allow-conflicts") is not null && call.Flags.Switch("allow-conflicts"));
+        return call with { Api = await ApiChoice.ChooseAsync(call, only: needsV3 ? EtcdApi.V3 : null, subject) };
+    }
+
+    public static bool IsV2(Invocation call) => call.Api == EtcdApi.V2;
 
     public static void RequireSourceOfApi(Invocation call)
     {

@@ -43,30 +43,16 @@ internal static class V2KeyInvocation
 
     /// <summary>Sends one request and returns its response.</summary>
     /// <exception cref="CommandException">The request failed.</exception>
-    public static async Task<KeyAnswer> SendAsync(
-        Invocation call, Func<KeysClient, CancellationToken, Task<KeyAnswer>> send, bool hintsAtV3 = false)
+    public static async Task<KeyAnswer> SendAsync(Invocation call, Func<KeysClient, CancellationToken, Task<KeyAnswer>> send)
     {
         using var cluster = await V2Session.OpenAsync(call);
         try
         {
-            var response = await send(cluster.Client.Keys, cluster.TimeoutToken);
-            if (hintsAtV3)
-            {
-                await V3KeyHint.NoteAsync(call, cluster, isPrefix: false, isWatch: false);
-            }
-
-            return response;
+            return await send(cluster.Client.Keys, cluster.TimeoutToken);
         }
         catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
         {
-            var hint = "";
-            if (hintsAtV3 && problem is NetcdException { ErrorCode: NetcdErrorCode.KeyNotFound })
-            {
-                await V3Fallback.YieldAfterMissAsync(call, cluster);
-                hint = await V3KeyHint.FindAsync(call, cluster);
-            }
-
-            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem) + hint);
+            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
         }
     }
 }

@@ -10,7 +10,7 @@ internal static class V2KeyReadCommands
     public static async Task<int> GetAsync(Invocation call)
     {
         var key = V2KeyInvocation.KeyOf(call);
-        var response = await ReadAsync(call, key, recursive: false, call.Flags.Switch("sort"), hintsAtV3: true);
+        var response = await ReadAsync(call, key, recursive: false, call.Flags.Switch("sort"));
         if (response.Node.IsDirectory)
         {
             throw new CommandException(ExitCode.BadArguments, $"{response.Node.Key}: is a directory");
@@ -24,8 +24,7 @@ internal static class V2KeyReadCommands
     {
         var key = call.Arguments.Count > 0 ? V2KeyInvocation.KeyOf(call) : "/";
         var isTree = call.Flags.Switch("tree");
-        var response = await ReadAsync(
-            call, key, isTree || call.Flags.Switch("recursive"), isTree || call.Flags.Switch("sort"), hintsAtV3: false);
+        var response = await ReadAsync(call, key, isTree || call.Flags.Switch("recursive"), isTree || call.Flags.Switch("sort"));
         if (isTree && call.Format == "simple")
         {
             call.Console.Output.WriteLine(response.Node.Key);
@@ -60,7 +59,7 @@ internal static class V2KeyReadCommands
         }
     }
 
-    private static Task<KeyAnswer> ReadAsync(Invocation call, string key, bool recursive, bool isSorted, bool hintsAtV3)
+    private static Task<KeyAnswer> ReadAsync(Invocation call, string key, bool recursive, bool isSorted)
     {
         var options = new ReadOptions
         {
@@ -68,7 +67,7 @@ internal static class V2KeyReadCommands
             Sorted = isSorted,
             Quorum = call.Flags.Switch("quorum"),
         };
-        return V2KeyInvocation.SendAsync(call, (keys, token) => keys.GetAsync(key, options, token), hintsAtV3);
+        return V2KeyInvocation.SendAsync(call, (keys, token) => keys.GetAsync(key, options, token));
     }
 
     private static void PrintAll(Invocation call, IReadOnlyList<KeyNode> nodes)

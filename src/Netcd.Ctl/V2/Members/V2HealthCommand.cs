@@ -33,8 +33,6 @@ internal static class V2HealthCommand
     private static async Task<int> CheckEndpointsAsync(Invocation call)
     {
         var options = V2Session.OptionsOf(call);
-        await V2Session.RequireV2OrYieldAsync(call, options);
-        call.Notice?.Print(call.Console);
         var results = new List<(string Endpoint, string? Problem)>();
         foreach (var endpoint in EndpointList.IsGiven(call) ? options.Endpoints : options.Endpoints.Take(1))
         {

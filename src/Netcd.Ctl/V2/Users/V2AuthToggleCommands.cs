@@ -19,7 +19,7 @@ internal static class V2AuthToggleCommands
     private static Task<int> SetEnabledAsync(Invocation call, bool enable)
     {
         V2AdminCommandRunner.CheckArguments(call, count: 0, "No arguments accepted");
-        return V3UserHint.RunAsync(call, async (client, token) =>
+        return V2AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
             await (enable ? client.Auth.EnableAsync(token) : client.Auth.DisableAsync(token));
             V2AdminCommandRunner.Confirm(call, enable ? "Authentication Enabled" : "Authentication Disabled");
@@ -32,7 +32,7 @@ internal static class V2AuthToggleCommands
     }
 
     /// <summary>Whether a netcd says that it serves v3 without authentication.</summary>
-    public static async Task<bool> IsV3OpenAsync(NetcdClient client, CancellationToken timeout)
+    private static async Task<bool> IsV3OpenAsync(NetcdClient client, CancellationToken timeout)
     {
         try
         {

@@ -56,7 +56,7 @@ internal static class V2RoleCommands
     private static Task<int> ListAsync(Invocation call)
     {
         V2AdminCommandRunner.CheckArguments(call, count: 0, "No arguments accepted");
-        return V3UserHint.RunAsync(call, async (client, token) =>
+        return V2AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
             var roles = await client.Auth.ListRolesAsync(token);
             if (call.WantsJson)
@@ -75,7 +75,7 @@ internal static class V2RoleCommands
     private static Task<int> AddAsync(Invocation call)
     {
         var name = RoleOf(call);
-        return V3UserHint.RunAsync(call, async (client, token) =>
+        return V2AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
             if (await FindAsync(client, name, token) is not null)
             {
@@ -102,7 +102,7 @@ internal static class V2RoleCommands
     private static Task<int> GetAsync(Invocation call)
     {
         var name = RoleOf(call);
-        return V3UserHint.RunAsync(call, async (client, token) =>
+        return V2AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
             var role = await client.Auth.GetRoleAsync(name, token);
             if (call.WantsJson)
@@ -128,7 +128,7 @@ internal static class V2RoleCommands
     private static Task<int> RemoveAsync(Invocation call)
     {
         var name = RoleOf(call);
-        return V3UserHint.RunAsync(call, async (client, token) =>
+        return V2AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
             await client.Auth.DeleteRoleAsync(name, token);
             V2AdminCommandRunner.Confirm(call, $"Role {name} removed");
@@ -147,7 +147,7 @@ internal static class V2RoleCommands
         var name = RoleOf(call);
         var none = new Role(name, Read: [], Write: []);
         var change = new Role(name, read || both ? [path] : [], write || both ? [path] : []);
-        return V3UserHint.RunAsync(call, async (client, token) =>
+        return V2AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
             var before = await client.Auth.GetRoleAsync(name, token);
             await client.Auth.ChangeRoleAsync(name, isGrant ? change : none, isGrant ? none : change, token);

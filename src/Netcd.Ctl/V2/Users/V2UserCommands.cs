@@ -48,7 +48,7 @@ internal static class V2UserCommands
     private static Task<int> ListAsync(Invocation call)
     {
         V2AdminCommandRunner.CheckArguments(call, count: 0, "No arguments accepted");
-        return V3UserHint.RunAsync(call, async (client, token) =>
+        return V2AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
             var users = await client.Auth.ListUsersAsync(token);
             if (call.WantsJson)
@@ -67,7 +67,7 @@ internal static class V2UserCommands
     private static Task<int> AddAsync(Invocation call)
     {
         var given = UserOf(call);
-        return V3UserHint.RunAsync(call, async cluster =>
+        return V2AdminCommandRunner.RunAsync(call, async cluster =>
         {
             var (name, password) = cluster.WaitForUser(
                 () => Credentials.Of(call, given, NewPasswordFile(call), variable: "", "New password: "));
@@ -79,7 +79,7 @@ internal static class V2UserCommands
     private static Task<int> GetAsync(Invocation call)
     {
         var name = UserOf(call);
-        return V3UserHint.RunAsync(call, async (client, token) =>
+        return V2AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
             var user = await client.Auth.GetUserAsync(name, token);
             if (call.WantsJson)
@@ -102,7 +102,7 @@ internal static class V2UserCommands
     private static Task<int> RemoveAsync(Invocation call)
     {
         var name = UserOf(call);
-        return V3UserHint.RunAsync(call, async (client, token) =>
+        return V2AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
             await client.Auth.DeleteUserAsync(name, token);
             V2AdminCommandRunner.Confirm(call, $"User {name} removed");
@@ -118,7 +118,7 @@ internal static class V2UserCommands
         }
 
         var name = UserOf(call);
-        return V3UserHint.RunAsync(call, async (client, token) =>
+        return V2AdminCommandRunner.RunAsync(call, async (client, token) =>
         {
             await client.Auth.ChangeUserRolesAsync(name, isGrant ? roles : [], isGrant ? [] : roles, token);
             V2AdminCommandRunner.Confirm(call, $"User {name} updated");
@@ -128,7 +128,7 @@ internal static class V2UserCommands
     private static Task<int> ChangePasswordAsync(Invocation call)
     {
         var name = UserOf(call);
-        return V3UserHint.RunAsync(call, async cluster =>
+        return V2AdminCommandRunner.RunAsync(call, async cluster =>
         {
             var password = cluster.WaitForUser(() => Credentials.PasswordFrom(call, NewPasswordFile(call), variable: "", "New password: "));
             await cluster.Client.Auth.ChangePasswordAsync(name, password, cluster.TimeoutToken);

@@ -38,7 +38,7 @@ internal static class ExecWatchCommand
         var last = default(Process);
         try
         {
-            await foreach (var response in WatchEventReader.ReadAsync(call, key, hintsAtV3: false, terminated.Token))
+            await foreach (var response in WatchEventReader.ReadAsync(call, key, terminated.Token))
             {
                 if (response.Node.IsDirectory)
                 {

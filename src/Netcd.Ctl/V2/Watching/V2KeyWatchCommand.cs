@@ -10,7 +10,7 @@ internal static class V2KeyWatchCommand
     public static async Task<int> RunAsync(Invocation call)
     {
         var key = V2KeyInvocation.KeyOf(call);
-        await foreach (var response in WatchEventReader.ReadAsync(call, key, hintsAtV3: true))
+        await foreach (var response in WatchEventReader.ReadAsync(call, key))
         {
             if (response.Node.IsDirectory)
             {

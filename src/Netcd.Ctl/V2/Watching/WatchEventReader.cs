@@ -4,7 +4,6 @@ using Netcd.Client.Keys;
 using Netcd.Client.Watching;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
-using Netcd.Ctl.V2.Keys;
 
 namespace Netcd.Ctl.V2.Watching;
 
@@ -17,16 +16,11 @@ internal static class WatchEventReader
 {
     /// <exception cref="CommandException">The cluster is unreachable, or the requested events are no longer in its history.</exception>
     public static async IAsyncEnumerable<KeyAnswer> ReadAsync(
-        Invocation call, string key, bool hintsAtV3, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+        Invocation call, string key, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         using var interrupted = new CtrlCHandler(cancellationToken);
         using var cluster = await V2Session.OpenAsync(call);
         var currentIndex = await ReadCurrentIndexAsync(call, cluster, key);
-        if (hintsAtV3)
-        {
-            await V3KeyHint.NoteAsync(call, cluster, call.Flags.Switch("recursive"), isWatch: true);
-        }
-
         var options = new WatchOptions
         {
             Recursive = call.Flags.Switch("recursive"),

@@ -97,14 +97,7 @@ internal static class V3KeyCommands
         Run = call =>
         {
             var request = DeleteRequestOf(call.Flags, call.Console.Errors);
-            return V3Session.RunAsync(call, waitsForever: false, DeleteAsync, KeyResults.Of);
-
-            async Task<DeleteRangeResponse> DeleteAsync(NetcdV3Client client)
-            {
-                var response = await client.Keys.DeleteAsync(request);
-                await NoteMissAsync(call, client, response.Deleted);
-                return response;
-            }
+            return V3Session.RunAsync(call, waitsForever: false, client => client.Keys.DeleteAsync(request), KeyResults.Of);
         },
     };
 
@@ -245,20 +238,8 @@ internal static class V3KeyCommands
             return KeyResults.Of(response, valuesOnly);
         });
 
-        async Task<RangeResponse> ReadAsync(NetcdV3Client client)
-        {
-            var response = await (call.Flags.Switch("stream")
-                ? client.Keys.RangeByStreamAsync(request, CancellationToken.None)
-                : client.Keys.RangeAsync(request));
-            if (request.Revision == 0)
-            {
-                await NoteMissAsync(call, client, response.Count);
-            }
-
-            return response;
-        }
+        Task<RangeResponse> ReadAsync(NetcdV3Client client) => call.Flags.Switch("stream")
+            ? client.Keys.RangeByStreamAsync(request, CancellationToken.None)
+            : client.Keys.RangeAsync(request);
     }
-
-    private static Task NoteMissAsync(Invocation call, NetcdV3Client client, long found) =>
-        found == 0 && call.Arguments is [var key] ? V2KeyHint.NoteAsync(call, client, key, range: null) : Task.CompletedTask;
 }

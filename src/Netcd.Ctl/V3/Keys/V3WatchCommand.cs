@@ -47,24 +47,7 @@ internal static class V3WatchCommand
             throw V3Exit.Usage(problem);
         }
 
-        // The hint must not delay the start of the watch.
-        using var stop = new CancellationTokenSource();
-        var printing = PrintAsync(call, session, Watch(client, keys, call.Flags), program, new(), stop.Token);
-        var watchingV2 = Task.CompletedTask;
-        try
-        {
-            var range = RangeOf(keys, call.Flags);
-            await V2KeyHint.NoteAsync(call, client, keys[0], range);
-            watchingV2 = V2KeyHint.WatchAsync(call, client, keys[0], range, stop.Token);
-            await await Task.WhenAny(watchingV2, printing);
-            await printing;
-        }
-        finally
-        {
-            await stop.CancelAsync();
-            await Task.WhenAll(watchingV2, printing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
+        await PrintAsync(call, session, Watch(client, keys, call.Flags), program, new(), CancellationToken.None);
         throw V3Exit.Error(V3Exit.Interrupted, "watch is canceled by the server");
     }
 

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
@@ -98,7 +97,7 @@ internal static class V3RoleCommands
     {
         V3Exit.Require(call.Arguments.Count == 0, "role list command requires no arguments");
         return V3Session.RunAsync(
-            call, waitsForever: true, ReadAsync, list => new V3Report(output => output.Lines(list.Roles))
+            call, waitsForever: true, client => client.Auth.RoleListAsync(), list => new V3Report(output => output.Lines(list.Roles))
             {
                 Fields = output =>
                 {
@@ -108,13 +107,6 @@ internal static class V3RoleCommands
                 Json = () => V3Report.JsonWith(list.Header).List("roles", list.Roles.Select(GoJsonObject.Quote)),
                 Protobuf = list,
             });
-
-        async Task<AuthRoleListResponse> ReadAsync(NetcdV3Client client)
-        {
-            var list = await client.Auth.RoleListAsync();
-            await V2UserHint.NoteAsync(call, client, list.Roles.Count);
-            return list;
-        }
     }
 
     private static Task<int> GrantAsync(Invocation call)

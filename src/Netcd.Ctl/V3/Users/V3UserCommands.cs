@@ -1,4 +1,3 @@
-using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
@@ -116,18 +115,11 @@ internal static class V3UserCommands
     {
         V3Exit.Require(call.Arguments.Count == 0, "user list command requires no arguments");
         return V3Session.RunAsync(
-            call, waitsForever: true, ReadAsync, list => new V3Report(output => output.Lines(list.Users))
+            call, waitsForever: true, client => client.Auth.UserListAsync(), list => new V3Report(output => output.Lines(list.Users))
             {
                 Json = () => V3Report.JsonWith(list.Header).List("users", list.Users.Select(GoJsonObject.Quote)),
                 Protobuf = list,
             });
-
-        async Task<AuthUserListResponse> ReadAsync(NetcdV3Client client)
-        {
-            var list = await client.Auth.UserListAsync();
-            await V2UserHint.NoteAsync(call, client, list.Users.Count);
-            return list;
-        }
     }
 
     private static Task<int> ChangePasswordAsync(Invocation call)

@@ -66,7 +66,7 @@ public sealed class UndoHarmTests : IDisposable
     }
 
     [Fact]
-    public async Task The_output_ends_with_the_restart_of_the_controller_manager_also_after_an_error()
+    public async Task Without_a_Lease_the_output_ends_with_the_restart_of_the_controller_manager_also_after_an_error()
     {
         await StartAsync();
         await _cluster.PutAsync("configmaps/prod/settings", Manifest.Of("settings"));
@@ -244,7 +244,7 @@ public sealed class UndoHarmTests : IDisposable
         var revision = await _cluster.PutAsync("configmaps/prod/settings", Manifest.Of("settings"));
         await _cluster.DeleteAsync([.. (await _cluster.ListAsync()).Keys]);
 
-        var output = await _cluster.RunAsync(exitCode: 0, "undo", prefix, "--revision", $"{revision}");
+        var output = await _cluster.RunAsync(exitCode: 0, "undo", prefix, "--revision", $"{revision}", "--yes");
 
         Assert.Contains("has Kubernetes objects", output, StringComparison.Ordinal);
         Assert.Contains(UndoSteps.Restart, output, StringComparison.Ordinal);
@@ -269,10 +269,12 @@ public sealed class UndoHarmTests : IDisposable
 
     [Theory]
     [InlineData("/registry/", true, "n\n", false)]
-    [InlineData("/reg", true, "", false)]
+    [InlineData("/registry", true, "", false)]
     [InlineData("/registry/configmaps/", true, "y\n", true)]
-    [InlineData("/registry/", false, "n\n", true)]
-    public async Task Without_a_namespace_a_terminal_is_asked_and_a_script_is_warned(
+    [InlineData("/registry/", false, "y\n", false)]
+    [InlineData("/registry/configmaps/", false, "y\n", false)]
+    [InlineData("/registry/configmaps/prod/", false, "n\n", true)]
+    public async Task Without_a_namespace_a_terminal_is_asked_and_a_script_is_refused(
         string prefix, bool isTerminal, string typed, bool goesOn)
     {
         await StartAsync();
@@ -295,6 +297,7 @@ public sealed class UndoHarmTests : IDisposable
         Assert.Contains("add --namespace", $"{output}", StringComparison.Ordinal);
         Assert.Equal(
             isTerminal, $"{output}".Contains("create 1 key, overwrite 0 keys, delete 2 keys. Go on?", StringComparison.Ordinal));
+        Assert.Equal(!isTerminal && !goesOn, $"{output}".Contains("2 keys. If that is meant, add --yes.", StringComparison.Ordinal));
     }
 
     private async Task StartAsync()

@@ -24,6 +24,9 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
 
     public required ProgressLine Progress { get; init; }
 
+    /// <summary>Selects keys of the range that are left as they are.</summary>
+    public Func<ByteString, bool> Spares { get; set; } = static _ => false;
+
     public V3KeyRange Range { get; } = isExact ? V3KeyRange.Of(prefix) : V3KeyRange.Prefix(prefix);
 
     /// <summary>The keys that the cluster had at the start.</summary>
@@ -32,6 +35,7 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
     /// <summary>Reads the revisions that the keys must still have when they are written. Returns that of the cluster.</summary>
     public async Task<long> ReadStartAsync()
     {
+        _startRevisions.Clear();
         long? revision = null;
         var pages = client.Keys.RangePagesAsync(new() { Key = Range.Key, RangeEnd = Range.End, KeysOnly = true });
         await foreach (var page in pages.ShowProgress(Progress, "listing the present keys"))
@@ -72,8 +76,8 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
             step.Add(present is null || wanted is null ? 1 : 2);
             var isArgument = KeyOf(present, wanted) == Range.Key; // It is the first of its prefix.
             isWarningDue |= isArgument;
-            if (present is not null && wanted is not null && present.Value == wanted.Value
-                && await leases.IsAsWantedAsync(present.Lease, wanted.Lease))
+            if (Spares(KeyOf(present, wanted)) || (present is not null && wanted is not null && present.Value == wanted.Value
+                && await leases.IsAsWantedAsync(present.Lease, wanted.Lease)))
             {
                 continue;
             }

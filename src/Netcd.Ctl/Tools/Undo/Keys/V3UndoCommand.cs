@@ -1,4 +1,5 @@
 using System.Text;
+using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
@@ -15,6 +16,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
 {
     private readonly UndoReport _report = new(call);
     private readonly bool _isExact = call.Flags.Switch("exact");
+    private readonly bool _guardsNeighbours = char.IsLetterOrDigit(ArgumentBytes.Decode(prefix)[^1]) && !call.Flags.Switch("yes");
 
     private string Name => ArgumentBytes.Decode(prefix);
 
@@ -55,23 +57,52 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
         using var user = new NetcdClient(options);
         await UndoChecks.RequireRoomAsync(
             call, user, Encoding.UTF8.GetString(prefix), _report, room => _report.RehearseAsync(room.Add, UndoAsync));
-        var marker = Encoding.ASCII.GetBytes($"/{Registry.Marker}");
-        var isRewind = !_isExact
-            && (registry is not null || undo.StartKeys.Concat(wanted.Select(static old => old.Key)).Any(one => one.Span.EndsWith(marker)));
-        if (isRewind)
+        var keys = undo.StartKeys.Concat(wanted.Select(static old => old.Key));
+        if (_guardsNeighbours && keys.Any(IsNeighbour))
         {
-            await ConfirmRewindAsync(UndoAsync);
+            await RefuseNeighboursAsync(UndoAsync);
         }
 
-        if (exact is { CancelsDeletion: true })
+        var registries = registry is not null ? [registry] : _isExact ? [] : Registry.ListAmong(client, keys);
+        var pause = new ControllerPause(call, _report);
+        foreach (var one in registries)
+        {
+            await pause.AddAsync(one);
+        }
+
+        undo.Spares = key => !_isExact && (pause.IsLease(key) || (IsNeighbour(key) && !_report.IsDryRun));
+        var isRewind = !_isExact && registries is not [];
+        var needsRestart = isRewind
+            ? await ConfirmRewindAsync(UndoAsync, isInNamespace: registry?.Keys.Decode([.. prefix, (byte)'x']) is { Namespace.Length: > 0 })
+            : exact is { RestoresUid: true } or { CancelsDeletion: true };
+        if (_report.IsDryRun)
+        {
+            await UndoAsync();
+            if (needsRestart)
+            {
+                pause.Announce();
+            }
+        }
+        else if (exact is { CancelsDeletion: true })
         {
             await undo.ReadStartAsync(); // Its controller has reported progress meanwhile, which is no reason to let it go on.
+            await exact.WriteAsync(UndoAsync);
+            await (_report.Changes > 0 ? pause.RunAsync(static () => Task.CompletedTask) : Task.CompletedTask); // It cannot wait for that.
+        }
+        else
+        {
+            await (exact is null ? WriteAsync() : exact.WriteAsync(WriteAsync));
         }
 
-        await (exact is null || _report.IsDryRun ? UndoAsync() : exact.WriteAsync(UndoAsync));
-        var isRestartDue = !_report.IsDryRun && _report.Changes > 0
-            && (isRewind || exact is { RestoresUid: true } or { CancelsDeletion: true });
+        var isRestartDue = !_report.IsDryRun && _report.Changes > 0 && needsRestart && !pause.RestartsAll;
         return _report.Finish(source.Point, isRestartDue ? UndoSteps.Restart : null);
+
+        Task WriteAsync() => !needsRestart ? UndoAsync() : pause.RunAsync(async () =>
+        {
+            // A live cluster has changed its leases and statuses during the pause, and would at each repetition.
+            await (isRewind && pause.RestartsAll ? undo.ReadStartAsync() : Task.CompletedTask);
+            await UndoAsync();
+        });
 
         Task UndoAsync() => undo.RunAsync(source, wanted, call.Console.IsErrorTerminal ? CountWanted() : null);
 
@@ -90,31 +121,67 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
         }
     }
 
+    /// <summary>Returns whether the argument has probably caught a key by mistake, as <c>/app</c> does <c>/apple</c>.</summary>
+    private bool IsNeighbour(ByteString key) => _guardsNeighbours && key.Length > prefix.Length && key[prefix.Length] != '/';
+
+    private async Task RefuseNeighboursAsync(Func<Task> undo)
+    {
+        var (count, first) = (0L, "");
+        await _report.RehearseAsync(
+            (key, _, _) => (count, first) = IsNeighbour(ByteString.CopyFrom(ArgumentBytes.Encode(key)))
+                ? (count + 1, count == 0 ? key : first)
+                : (count, first),
+            undo);
+        if (count > 0)
+        {
+            var name = SingleLine.Escape(Name);
+            _report.Refuse(
+                ExitCode.BadArguments,
+                $"the prefix {name} would also change {Pluralizer.Keys(count)} outside {name}/, such as {SingleLine.Escape(first)}. "
+                    + $"For the keys below it, give {name}/. For the key {name} alone, add --exact. If all are meant, add --yes.");
+        }
+    }
+
     /// <summary>A forgotten <c>--namespace</c> must not cost all newer objects of the cluster.</summary>
-    private async Task ConfirmRewindAsync(Func<Task> undo)
+    /// <param name="undo">Is rehearsed.</param>
+    /// <param name="isInNamespace">Whether the prefix names a namespace, so that a script has not forgotten it.</param>
+    /// <returns>Whether an object would come back that the garbage collector knows as deleted.</returns>
+    private async Task<bool> ConfirmRewindAsync(Func<Task> undo, bool isInNamespace)
     {
         _report.Note($"Warning: {SingleLine.Escape(Name)} has Kubernetes objects. Without --namespace, undo rewinds all of them, "
             + "unchecked, and deletes newer ones past their finalizers. To bring back only deleted objects, add --namespace.");
-        var console = call.Console;
-        if (_report.IsDryRun || call.Flags.Switch("yes") || !console.IsErrorTerminal || !console.IsInputTerminal)
-        {
-            return;
-        }
-
         var counts = new Dictionary<string, long> { ["create"] = 0, ["overwrite"] = 0, ["delete"] = 0 };
+        var revives = false;
         await _report.RehearseAsync(
-            (_, present, wanted) => counts[present is null ? "create" : wanted is null ? "delete" : "overwrite"]++, undo);
-        if (counts.Values.Sum() == 0)
+            (_, present, wanted) =>
+            {
+                counts[present is null ? "create" : wanted is null ? "delete" : "overwrite"]++;
+                revives = revives || (wanted is not null && (present is null || LifeOf(present) != LifeOf(wanted)));
+            },
+            undo);
+        var console = call.Console;
+        var mayAsk = console.IsErrorTerminal && console.IsInputTerminal;
+        if (_report.IsDryRun || call.Flags.Switch("yes") || counts.Values.Sum() == 0 || (isInNamespace && !mayAsk))
         {
-            return;
+            return revives;
         }
 
         var summary = string.Join(", ", counts.Select(static one => $"{one.Key} {Pluralizer.Keys(one.Value)}"));
+        if (!mayAsk)
+        {
+            _report.Refuse(ExitCode.BadArguments, $"this would {summary}. If that is meant, add --yes.");
+        }
+
         console.Errors.Write($"This will {summary}. Go on? [y/N] ");
         console.Errors.Flush();
-        if (console.ReadInputLine().Trim().ToUpperInvariant() is not ("Y" or "YES"))
+        return console.ReadInputLine().Trim().ToUpperInvariant() is "Y" or "YES"
+            ? revives
+            : throw new CommandException(ExitCode.BadArguments, "Nothing was changed.");
+
+        static (string Uid, bool IsTerminating) LifeOf(byte[] value)
         {
-            throw new CommandException(ExitCode.BadArguments, "Nothing was changed.");
+            var stored = new StoredObject(key: default, new() { Value = ByteString.CopyFrom(value) });
+            return (stored.Uid, stored.IsTerminating);
         }
     }
 }

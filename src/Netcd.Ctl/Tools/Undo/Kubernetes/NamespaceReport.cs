@@ -14,7 +14,7 @@ internal sealed class NamespaceReport(Invocation call, UndoContext context, Undo
         output.Flush();
     }
 
-    public int Finish(List<PlannedObject> objects)
+    public int Finish(List<PlannedObject> objects, bool restartsManager)
     {
         if (call.WantsJson)
         {
@@ -46,7 +46,7 @@ internal sealed class NamespaceReport(Invocation call, UndoContext context, Undo
 
         // An earlier run may have been interrupted before it said so.
         var isRestartDue = objects.Exists(static one => one.CreatedAt > 0 || (one.State == UndoState.Exists && one.IsSameObject));
-        return checks.End(errors, isRestartDue ? UndoSteps.Restart : null);
+        return checks.End(errors, isRestartDue && !restartsManager ? UndoSteps.Restart : null);
     }
 
     private static string Count(int objects) => Pluralizer.Of(objects, "object", "objects");

@@ -42,14 +42,26 @@ internal sealed class NamespaceUndo(Invocation call, UndoContext context, Object
         var objects = await new NamespacePlan(context, archived, search?.History, only).MakeAsync(addresses);
         RequireNamespace(objects[0]);
         await RequireRoomAsync(options, objects);
+        var pause = new ControllerPause(call, _checks);
+        await pause.AddAsync(Registry);
+        var createsAny = objects.Exists(static one => one.State == UndoState.Create);
         if (!_checks.IsDryRun)
         {
             await addresses.ReserveAsync(objects);
+            await (createsAny ? pause.RunAsync(WriteAllAsync) : WriteAllAsync());
+        }
+        else if (createsAny)
+        {
+            pause.Announce();
+        }
+
+        return report.Finish(objects.FindAll(static one => one.IsSelected), restartsManager: pause.RestartsAll);
+
+        async Task WriteAllAsync()
+        {
             await WriteAsync(objects, archived.Point.Revision);
             await addresses.RecheckAsync(objects);
         }
-
-        return report.Finish(objects.FindAll(static one => one.IsSelected));
     }
 
     private async Task<CommandException> RefuseTerminatingAsync()

@@ -102,7 +102,16 @@ internal sealed class NamespaceWriter(Invocation call, Registry registry, List<P
                 continue;
             }
 
-            var exists = planned.FreeAddresses.Count == 0 || await registry.GetAsync(planned.Key) is not null;
+            // Only an undo can write the old UID: an attempt whose response was lost has created it.
+            var present = await registry.GetAsync(planned.Key);
+            if (present is not null
+                && (present.IsReadable ? present.Uid == planned.Wanted.Uid : present.Pair.Value == planned.Wanted.Pair.Value))
+            {
+                planned.CreatedAt = present.Pair.CreateRevision;
+                continue;
+            }
+
+            var exists = planned.FreeAddresses.Count == 0 || present is not null;
             planned.Set(
                 exists ? UndoState.Exists : UndoState.Failed,
                 exists ? "it was created meanwhile, and is left alone" : "its cluster IP was given out meanwhile");

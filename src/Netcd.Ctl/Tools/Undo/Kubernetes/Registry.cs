@@ -35,7 +35,14 @@ internal sealed class Registry(NetcdV3Client client, RegistryKeys keys)
         var found = await UndoSource.FindFirstAsync(
                 markers, async marker => (await client.Keys.RangeAsync(new() { Key = marker, CountOnly = true })).Count > 0)
             ?? await source.FindFirstAsync(markers);
-        return found is null ? null : new Registry(client, new RegistryKeys(ArgumentBytes.Decode(found.Span[..^Marker.Length])));
+        return found is null ? null : OfMarker(client, found);
+    }
+
+    /// <summary>Returns the API servers whose markers are among some keys.</summary>
+    public static List<Registry> ListAmong(NetcdV3Client client, IEnumerable<ByteString> keys)
+    {
+        var marker = ArgumentBytes.Encode($"/{Marker}");
+        return [.. keys.Where(key => key.Span.EndsWith(marker)).Distinct().Select(key => OfMarker(client, key))];
     }
 
     public static CommandException Terminating(ObjectKey space) => new(
@@ -101,4 +108,7 @@ internal sealed class Registry(NetcdV3Client client, RegistryKeys keys)
         { IsReadable: false } => throw ArchivedNamespace.Unreadable(key),
         var found => found,
     };
+
+    private static Registry OfMarker(NetcdV3Client client, ByteString marker) =>
+        new(client, new RegistryKeys(ArgumentBytes.Decode(marker.Span[..^Marker.Length])));
 }

@@ -9,9 +9,10 @@ namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 /// <summary>What is left for the operator to do. Each step is a reason, and commands to paste.</summary>
 internal sealed partial class UndoSteps(Invocation call, string prefix)
 {
-    /// <summary>The last step of an undo that has created an object.</summary>
-    public const string Restart = "Last, restart kube-controller-manager on each control plane node, as docs/undo.md shows. Until then "
-        + "its garbage collector treats the restored UIDs as deleted, and may delete what they own, claims included.";
+    /// <summary>The last step of an undo that has created an object, unless a <see cref="ControllerPause"/> has taken it.</summary>
+    public const string Restart = "Last, restart kube-controller-manager on each control plane node, as docs/undo.md shows: it has no "
+        + "Lease that undo can take. Until then its garbage collector treats the restored UIDs as deleted, and may delete what they own, "
+        + "claims included.";
 
     /// <summary>What leads to the same cluster. A password is not printed.</summary>
     private static readonly string[] ConnectionFlags =

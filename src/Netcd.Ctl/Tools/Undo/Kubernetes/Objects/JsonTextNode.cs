@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
 
@@ -29,6 +30,8 @@ internal sealed class JsonTextNode(ReadOnlyMemory<byte> content) : ObjectNode
 
     public override byte[] Bytes => content.Span is [(byte)'"', ..] && Open().TryGetBytesFromBase64(out var bytes) ? bytes : [];
 
+    public override DateTimeOffset? Time => content.Span is [(byte)'"', ..] && Open().TryGetDateTimeOffset(out var time) ? time : null;
+
     public override ReadOnlyMemory<byte> Encoded => content;
 
     public override IEnumerable<ObjectNode> Items(Field field) =>
@@ -57,6 +60,12 @@ internal sealed class JsonTextNode(ReadOnlyMemory<byte> content) : ObjectNode
 
     public override ObjectNode WithBytes(Field field, byte[] bytes) =>
         With(field, new JsonTextNode(Encoding.ASCII.GetBytes($"\"{Convert.ToBase64String(bytes)}\"")));
+
+    public override ObjectNode WithText(Field field, string text) =>
+        With(field, new JsonTextNode(Encoding.UTF8.GetBytes($"\"{JsonEncodedText.Encode(text)}\"")));
+
+    public override ObjectNode WithTime(Field field, DateTimeOffset time) =>
+        WithText(field, time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture));
 
     private Utf8JsonReader Open()
     {

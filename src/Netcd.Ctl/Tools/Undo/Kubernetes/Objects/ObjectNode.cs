@@ -13,6 +13,9 @@ internal abstract class ObjectNode
 
     public abstract byte[] Bytes { get; }
 
+    /// <summary>Null unless it is a time.</summary>
+    public abstract DateTimeOffset? Time { get; }
+
     public abstract ReadOnlyMemory<byte> Encoded { get; }
 
     public ObjectNode? this[Field field] => Stored(field).LastOrDefault();
@@ -27,4 +30,9 @@ internal abstract class ObjectNode
     public abstract ObjectNode With(Field field, params IEnumerable<ObjectNode> stored);
 
     public abstract ObjectNode WithBytes(Field field, byte[] bytes);
+
+    public abstract ObjectNode WithText(Field field, string text);
+
+    /// <summary>Sets a <c>MicroTime</c>.</summary>
+    public abstract ObjectNode WithTime(Field field, DateTimeOffset time);
 }

@@ -1,0 +1,190 @@
+using System.Net;
+using Google.Protobuf;
+using Grpc.Core;
+using Netcd.Client;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+
+namespace Netcd.Ctl.Connections;
+
+/// <summary>Asks a cluster in which API it has keys or users (decision 46).</summary>
+/// <remarks>It never logs in, since failed logins are throttled, and it needs no quorum.</remarks>
+internal static class ClusterApi
+{
+    private static readonly string[] LoginVariables = ["ETCDCTL_USER", "ETCDCTL_USERNAME", "ETCDCTL_AUTH_JWT_TOKEN"];
+
+    private enum Use
+    {
+        NotServed,
+        Empty,
+        Used,
+
+        /// <summary>v3 has users, and the client is none of them.</summary>
+        NeedsLogin,
+    }
+
+    /// <exception cref="CommandException">Both APIs are in use, or no member responds.</exception>
+    public static async Task<EtcdApi> FindAsync(Invocation call, CommandSubject subject)
+    {
+        using var cluster = TryOpen(call);
+        if (cluster is null)
+        {
+            return EtcdApi.V3; // It accepts more forms of endpoints, and otherwise reports the same mistake.
+        }
+
+        Use v2;
+        try
+        {
+            v2 = await AskV2Async(cluster.Client, cluster.TimeoutToken);
+        }
+        catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
+        {
+            // A member that comes up a moment later must not get the command in the wrong API.
+            var exitCode = FailureMessages.IsFinal(problem) ? ExitCode.BadConnection : ExitCode.ServerError;
+            return subject == CommandSubject.KeysOrUsers
+                ? throw new CommandException(exitCode, FailureMessages.Describe(call, problem))
+                : EtcdApi.V3;
+        }
+
+        var isOnKeysOrUsers = subject is CommandSubject.KeysOrUsers or CommandSubject.BackupKeys;
+        if (v2 == Use.NotServed && subject != CommandSubject.Health)
+        {
+            return EtcdApi.V3;
+        }
+
+        return (v2, await AskV3Async(cluster, looksForUse: v2 == Use.Used)) switch
+        {
+            (Use.Used, Use.Used or Use.NeedsLogin) when isOnKeysOrUsers => throw new CommandException(
+                ExitCode.BadArguments,
+                "Error:  the cluster has keys or users in both APIs, so it is unclear which are meant. "
+                    + "Set ETCDCTL_API to 2 or 3, or give --api."),
+            (_, Use.NeedsLogin) when !isOnKeysOrUsers && !HasLogin(call) => EtcdApi.V2, // Such as a container's health check.
+            (_, Use.NotServed) or (Use.Used, Use.Empty) => EtcdApi.V2,
+            _ => EtcdApi.V3,
+        };
+    }
+
+    private static bool HasLogin(Invocation call) =>
+        call.Global.IsGiven("username") || LoginVariables.Any(name => call.Variable(name).Length > 0);
+
+    private static V2Session? TryOpen(Invocation call)
+    {
+        try
+        {
+            return V2Session.OpenAsGuest(call);
+        }
+        catch (CommandException)
+        {
+            return null;
+        }
+    }
+
+    private static async Task<Use> AskV2Async(NetcdClient client, CancellationToken timeout)
+    {
+        try
+        {
+            var root = await client.Keys.GetAsync("/", cancellationToken: timeout);
+            return root.Node.Nodes.Count > 0 || await HasV2UsersAsync(client, timeout) ? Use.Used : Use.Empty;
+        }
+        catch (NetcdException denied) when (denied.StatusCode is HttpStatusCode.Unauthorized)
+        {
+            // v3's authentication closes v2 too, and proves nothing about it.
+            return await OrFalseAsync(client.Auth.IsEnabledAsync(timeout)) ? Use.Used : Use.Empty;
+        }
+        catch (NetcdException problem) when (LacksV2(problem))
+        {
+            return Use.NotServed;
+        }
+    }
+
+    /// <summary>A proxy may pass only the keys.</summary>
+    private static async Task<bool> HasV2UsersAsync(NetcdClient client, CancellationToken timeout)
+    {
+        try
+        {
+            return (await client.Auth.ListUsersAsync(timeout)).Count > 0;
+        }
+        catch (NetcdException problem) when (problem.StatusCode is not HttpStatusCode.Unauthorized)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Only v3 has settings such as <c>ETCDCTL_INSECURE_SKIP_TLS_VERIFY</c>, so it may pass a failed handshake.</summary>
+    private static bool LacksV2(NetcdException problem) =>
+        GrpcPort.IsHttpMissing(problem)
+        || problem.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden or HttpStatusCode.UnsupportedMediaType
+        || (problem is ClusterUnavailableException unavailable && unavailable.Failures.Any(static failure =>
+            failure.Exception is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }));
+
+    /// <param name="cluster">Its endpoints begin with one that has responded.</param>
+    /// <param name="looksForUse">If not, it only asks whether v3 is served, since counting a large store takes time.</param>
+    private static async Task<Use> AskV3Async(V2Session cluster, bool looksForUse)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cluster.TimeoutToken);
+        var (failures, lacksGrpc) = (0, false);
+        using var client = new NetcdV3Client(V3Clients.OptionsOf(cluster.V3Options) with
+        {
+            OnTransientFailure = failure =>
+            {
+                lacksGrpc |= failures == 0 && LacksHttp2(failure);
+                stop.CancelAfter(++failures >= cluster.Options.Endpoints.Count ? 0 : Timeout.Infinite);
+            },
+        });
+        var end = looksForUse ? V3KeyRange.All.End : ByteString.Empty;
+        var keys = new RangeRequest { Key = V3KeyRange.All.Key, RangeEnd = end, CountOnly = true, Serializable = true };
+        try
+        {
+            var count = (await client.Keys.RangeAsync(keys, stop.Token)).Count;
+            return count > 0 || (looksForUse && await HasV3UsersAsync(cluster.Client, client, stop.Token)) ? Use.Used : Use.Empty;
+        }
+        catch (NetcdV3Exception denied) when (V3Probe.IsDenied(denied))
+        {
+            return denied.Message == V3Errors.PermissionDenied ? Use.Used : Use.NeedsLogin;
+        }
+        catch (Exception failure) when (failure is NetcdV3Exception or OperationCanceledException)
+        {
+            // Without this proof, v3 counts as served: it is the default, but does not take a command from a v2 that is in use.
+            return lacksGrpc || failure is NetcdV3Exception { Status: StatusCode.Unimplemented } ? Use.NotServed : Use.Empty;
+        }
+    }
+
+    /// <summary>Listing them takes a quorum, so it gets no more time than a v2 request.</summary>
+    private static async Task<bool> HasV3UsersAsync(NetcdClient v2, NetcdV3Client client, CancellationToken stop)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        timeout.CancelAfter(client.Options.ConnectTimeout);
+        try
+        {
+            return (await client.Auth.UserListAsync(cancellationToken: timeout.Token)).Users.Count > 0;
+        }
+        catch (NetcdV3Exception denied) when (V3Probe.IsDenied(denied))
+        {
+            // While only v2 authentication is on, a netcd shows v3's users to v2's root alone.
+            return !await OrFalseAsync(IsV3OpenAsync());
+        }
+
+        async Task<bool> IsV3OpenAsync() => await v2.Statistics.GetNetcdInfoAsync(stop) is { IsV3AuthEnabled: false };
+    }
+
+    private static async Task<bool> OrFalseAsync(Task<bool> answer)
+    {
+        try
+        {
+            return await answer;
+        }
+        catch (NetcdException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>For a port that has just responded to HTTP/1. The HTTP port of etcd 3.5 closes the connection.</summary>
+    private static bool LacksHttp2(Exception? failure) => failure is not null
+        && (failure is HttpRequestException { HttpRequestError: HttpRequestError.VersionNegotiationError }
+            || failure.Message.Contains("does not speak HTTP/2", StringComparison.Ordinal)
+            || failure.Message.Contains("closed during the HTTP/2 handshake", StringComparison.Ordinal)
+            || LacksHttp2(failure.InnerException));
+}

@@ -259,6 +259,21 @@ groups:
       summary: 'The backup that {{ $labels.instance }} writes has differed from etcd.'
       description: 'It is right again, but some of its earlier points in time may be wrong. Check whether the members agree.'
       runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdbackupdiffers'
+  - alert: NetcdBackupSnapshotFailed
+    expr: netcd_backup_snapshot_failed == 1
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: 'The last snapshot or base for the backup of {{ $labels.instance }} has failed.'
+      description: 'Writes are still saved, but users may be missing, and a restore takes longer. The log has the cause.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdbackupsnapshotfailed'
+  - alert: NetcdBackupUnverified
+    expr: netcd_backup_verification_failed == 1 or time() - (netcd_backup_verification_timestamp_seconds > 0) > 2 * 86400
+    labels: {severity: critical}
+    annotations:
+      summary: 'The last verification of the backup of {{ $labels.instance }} has failed, or is over two days old.'
+      description: 'Run netcdctl archive status.'
+      runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdbackupunverified'
   - alert: NetcdSettingsDiffer
     expr: max without (To) (netcd_network_setting_differs) == 1
     for: 30m

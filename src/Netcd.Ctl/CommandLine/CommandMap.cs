@@ -106,6 +106,7 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
         "du --depth 2 /app",
         "scrub --now",
         "bench --api 3 --clients 64",
+        "archive status --backup-url s3://bucket/prod",
         "archive list --backup-url s3://bucket/prod",
         "archive changes /app/ --backup-url s3://bucket/prod --since 1h",
         "archive verify --backup-url s3://bucket/prod",

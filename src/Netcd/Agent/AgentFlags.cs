@@ -50,10 +50,10 @@ internal static class AgentFlags
         "command-timeout", "5s", ReadTime, Time, "How long a member may take to respond, before the agent tries the next.");
 
     public static readonly Flag<string> DataDir = new(
-        "data-dir", "", FlagReaders.Text, "Folder for the agent's working files. It needs twice the size of etcd's database, plus 1 GB.");
+        "data-dir", "", FlagReaders.Text, "Folder for the agent's working files. It needs three times etcd's database, plus 1 GB.");
 
     public static readonly Flag<TimeSpan> SnapshotInterval = V3FlagReaders.Late(
-        "snapshot-interval", "24h", ReadTime, Time, "Time between the snapshots that bring the users and roles, and check the keys.");
+        "snapshot-interval", "24h", ReadTime, Time, "Time between the snapshots that check the keys and the users.");
 
     public static readonly Flag<HostUrlList> MetricsUrls = new(
         "listen-metrics-urls", "", HostUrlList.ReadOptional, "http URLs that serve /health, /livez and /metrics.");

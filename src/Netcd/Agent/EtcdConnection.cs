@@ -31,11 +31,14 @@ internal sealed class EtcdConnection : IEtcdConnection
             static (_, _) => throw new NotSupportedException(),
             static context => SnapshotResponse.Parser.ParseFrom(context.PayloadAsReadOnlySequence())));
 
+    private static readonly Method<byte[], byte[]> Login = new(MethodType.Unary, "etcdserverpb.Auth", "Authenticate", Bytes, Bytes);
+
     private static readonly ByteString FirstKey = ByteString.CopyFrom(0);
 
     private readonly NetcdV3Client _client;
     private readonly string _token;
     private readonly CancellationTokenSource _broken = new();
+    private volatile EtcdMetrics? _metrics;
     private volatile NetcdV3Exception? _failure;
     private volatile LastRequest? _last;
     private volatile bool _hasConnected;
@@ -67,10 +70,26 @@ internal sealed class EtcdConnection : IEtcdConnection
         return new EtcdHeader(header.ClusterId, header.RaftTerm, header.Revision);
     }
 
-    public async Task<(ulong RaftIndex, long DbBytes)> ReadStatusAsync(CancellationToken cancellationToken)
+    public async Task<EtcdStatus> ReadStatusAsync(CancellationToken cancellationToken)
     {
         var status = await CallAsync(_client.Maintenance.StatusAsync, cancellationToken);
-        return (Math.Max(status.RaftIndex, status.RaftAppliedIndex), status.DbSize);
+        var usedBytes = status.DbSizeInUse > 0 ? status.DbSizeInUse : status.DbSize;
+        return new EtcdStatus(Math.Max(status.RaftIndex, status.RaftAppliedIndex), status.DbSize, usedBytes);
+    }
+
+    /// <remarks>Every call that reads users is a log entry, and none shows a new password. The metric costs no entry.</remarks>
+    public async Task<UsersVersion?> ReadUsersVersionAsync(UsersVersion? last, bool mayUseLog, CancellationToken cancellationToken)
+    {
+        if (await _metrics!.ReadAuthRevisionAsync(_last!.Url, cancellationToken) is { } revision) // A read has come first.
+        {
+            // Turning authentication off raises the revision. So etcd is seldom asked while it is on, when it would log a failed login.
+            var isEnabled = last == new UsersVersion(revision, IsEnabled: true) || await IsAuthEnabledAsync(cancellationToken);
+            return new UsersVersion(revision, isEnabled);
+        }
+
+        return mayUseLog && await CallAsync(_client.Auth.StatusAsync, cancellationToken) is var status
+            ? new UsersVersion((long)status.AuthRevision, status.Enabled)
+            : null;
     }
 
     public async Task<long> ReadGrantedTtlAsync(long lease, CancellationToken cancellationToken) =>
@@ -110,7 +129,30 @@ internal sealed class EtcdConnection : IEtcdConnection
     public void Dispose()
     {
         _client.Dispose();
+        _metrics?.Dispose();
         _broken.Dispose();
+    }
+
+    /// <summary>Tries to log in as nobody. etcd refuses that before it proposes anything.</summary>
+    private async Task<bool> IsAuthEnabledAsync(CancellationToken cancellationToken)
+    {
+        var (channel, options) = await OpenStreamsAsync(cancellationToken);
+        using var owned = channel;
+        using var call = channel.CreateCallInvoker().AsyncUnaryCall(Login, host: null, options, request: []);
+        try
+        {
+            await call;
+            return true;
+        }
+        catch (RpcException refusal) when (refusal.StatusCode is StatusCode.FailedPrecondition or StatusCode.InvalidArgument)
+        {
+            return refusal.Status.Detail != "etcdserver: authentication is not enabled";
+        }
+        catch (RpcException failure)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw Explain(new NetcdV3Exception(failure.StatusCode, failure.Status.Detail));
+        }
     }
 
     /// <summary>Makes a read first, with which the client connects, and renews a token that has expired.</summary>
@@ -177,6 +219,7 @@ internal sealed class EtcdConnection : IEtcdConnection
     {
         var sockets = (SocketsHttpHandler)handler; // No option here makes the client wrap it.
         var connect = sockets.ConnectCallback!; // The client always sets one.
+        _metrics = new EtcdMetrics(sockets);
         sockets.ConnectCallback = async (context, cancellationToken) =>
         {
             var stream = _hasConnected ? throw new IOException("the connection was closed") : await connect(context, cancellationToken);

@@ -17,13 +17,21 @@ internal static class ArchiveCommands
         IsEtcdctlCommand = false,
         Subcommands =
         [
+            new("status", "say whether the backup is current and verified, also by the exit code")
+            {
+                Arguments = " ",
+                IsEtcdctlCommand = false,
+                Flags = ArchiveFlags.Source,
+                Activity = "reading the backup",
+                Run = StatusCommand.RunAsync,
+            },
             new("list", "list the points in time that can be restored")
             {
                 Arguments = " ",
                 IsEtcdctlCommand = false,
                 Flags = ArchiveFlags.Source,
                 Activity = "listing the backup",
-                Run = static call => ArchiveSession.RunAsync(call, session => ForEachHistory(call, session, List)),
+                Run = static call => ArchiveSession.RunAsync(call, session => ForEachHistory(call, session, List, records: false)),
             },
             new("verify", "restore everything to a temporary file, and compare it with the cluster's hashes")
             {
@@ -31,7 +39,7 @@ internal static class ArchiveCommands
                 IsEtcdctlCommand = false,
                 Flags = ArchiveFlags.Source,
                 Activity = "verifying",
-                Run = static call => ArchiveSession.RunAsync(call, session => ForEachHistory(call, session, Verify)),
+                Run = static call => ArchiveSession.RunAsync(call, session => ForEachHistory(call, session, Verify, records: true)),
             },
             new("changes", "list the changes of the keys with a prefix; a continuous backup adds their times and users")
             {
@@ -67,13 +75,26 @@ internal static class ArchiveCommands
         json.WriteNumber("v2Index", point.V2Index);
     }
 
+    public static void WritePeriod(Utf8JsonWriter json, ArchivePoint from, ArchivePoint to)
+    {
+        foreach (var (name, point) in new[] { ("from", from), ("to", to) })
+        {
+            json.WriteStartObject(name);
+            WritePoint(json, point);
+            json.WriteEndObject();
+        }
+    }
+
     /// <summary>A timeline that cannot be used does not hide the others.</summary>
     private static Task<int> ForEachHistory(
-        Invocation call, ArchiveSession session, Action<Invocation, ArchiveSession, IReadOnlyList<ArchiveSpan>> run)
+        Invocation call, ArchiveSession session, Action<Invocation, ArchiveSession, IReadOnlyList<ArchiveSpan>> run, bool records)
     {
         var exitCode = ExitCode.Success;
+        var firstFault = "";
         foreach (var timeline in session.Timelines)
         {
+            var startedAt = call.Clock.GetTimestamp();
+            firstFault = "";
             try
             {
                 if (session.Store.ListClearBases(timeline) is [_, ..] clear)
@@ -90,6 +111,12 @@ internal static class ArchiveCommands
             {
                 Report(timeline.Key, problem.Message);
             }
+
+            if (records)
+            {
+                var duration = call.Clock.GetElapsedTime(startedAt);
+                session.Record(timeline, new Verification(IsByAgent: false, call.Clock.GetUtcNow(), duration, firstFault));
+            }
         }
 
         return Task.FromResult(exitCode);
@@ -98,6 +125,7 @@ internal static class ArchiveCommands
         {
             call.Console.Errors.WriteLine($"Error:  history {timeline}: {fault}");
             exitCode = ExitCode.ClusterNotHealthy;
+            firstFault = firstFault is "" ? fault : firstFault;
         }
     }
 
@@ -142,12 +170,7 @@ internal static class ArchiveCommands
             json.WriteString("cluster", $"{chain.Cluster:x}");
             json.WriteBoolean("isAfterGap", isAfterGap);
             json.WriteNumber("bases", span.Bases.Count);
-            foreach (var (name, point) in new[] { ("from", span.First), ("to", span.Last) })
-            {
-                json.WriteStartObject(name);
-                WritePoint(json, point);
-                json.WriteEndObject();
-            }
+            WritePeriod(json, span.First, span.Last);
         });
     }
 }

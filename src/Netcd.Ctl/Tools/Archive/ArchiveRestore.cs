@@ -1,4 +1,5 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Raft;
 using Netcd.Server.Backup;
@@ -19,15 +20,22 @@ internal static class ArchiveRestore
         return ArchiveSession.RunAsync(call, session =>
         {
             var timeline = session.ReadHistory();
-            using var replay = session.Replay(pointInTime.FindIn(timeline), pointInTime, output);
+            var span = pointInTime.FindVouchedIn(session.Store, timeline);
+            var end = pointInTime.IsChosen ? (ArchivePoint?)null : span.VouchedEnd(Heartbeat.Read(session.Store, span));
+            using var replay = session.Replay(span, pointInTime, output);
             var point = replay.Point;
             var margin = call.Flags.Unsigned("bump-revision") is > 0 and var given ? Math.Min(given, long.MaxValue) : RestoreBump.Margin;
             var clusters = session.AllTimelines.Select(static bases => new ClusterId(bases.First().Chain.Cluster));
             write(replay, RestoreBump.Of(session.Store, timeline, point, margin), [.. clusters]);
-            ResultPrinter.Print(call, $"Restored {point} of history {timeline[0].Chain.TimelineId}.", json =>
+            var age = end is { Time: var time } ? $" It was current {Durations.Describe(call.Clock.GetUtcNow() - time)} ago." : "";
+            ResultPrinter.Print(call, $"Restored {point} of history {timeline[0].Chain.TimelineId}.{age}", json =>
             {
                 json.WriteString("history", timeline[0].Chain.TimelineId);
                 ArchiveCommands.WritePoint(json, point);
+                if (end is { TimeText: var text })
+                {
+                    json.WriteString("currentAt", text);
+                }
             });
             return Task.FromResult(ExitCode.Success);
         });

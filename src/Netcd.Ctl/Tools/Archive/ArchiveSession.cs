@@ -42,6 +42,11 @@ internal sealed class ArchiveSession : IDisposable
         : throw ArchiveFlags.Error(
             $"the backup has no history {wanted}, but {string.Join(", ", AllTimelines.Select(static one => one.Key))}");
 
+    /// <summary>Those of them that nobody has dismissed, unless that leaves none.</summary>
+    private IReadOnlyList<IGrouping<string, BaseName>> Candidates => field ??= Timelines is [_] ? Timelines
+        : Timelines.ExceptBy(new LeftTimelines(Store).ListDismissed(), static one => one.Key).ToList() is [_, ..] kept ? kept
+        : Timelines;
+
     /// <summary>Runs a command on the backup that the flags name, and reports what cannot be read as its error.</summary>
     public static async Task<int> RunAsync(Invocation call, Func<ArchiveSession, Task<int>> run)
     {
@@ -71,11 +76,33 @@ internal sealed class ArchiveSession : IDisposable
 
     /// <summary>Reads the spans of the one timeline that is meant. The newest may be that of a cluster that has lost its data.</summary>
     public IReadOnlyList<ArchiveSpan> ReadHistory() =>
-        (Timelines is [var only] ? only : Timelines.FirstOrDefault(timeline => timeline.Key == OwnTimeline)) is { } bases
+        (Timelines.FirstOrDefault(timeline => timeline.Key == OwnTimeline) ?? (Candidates is [var only] ? only : null)) is { } bases
         ? ArchiveSpan.Read(Store, bases)
         : throw ArchiveFlags.Error(
             $"several clusters have written there. Choose with --history {string.Join(" or ", Timelines.Select(static one => one.Key))}; "
             + "\"netcdctl archive list\" shows their times");
+
+    /// <summary>Reads each timeline that may be meant. Only the newest must be readable: the others may have a former key.</summary>
+    public IEnumerable<IReadOnlyList<ArchiveSpan>> ReadCandidates() => Candidates.SkipLast(1)
+        .Select(bases => ArchiveSpan.TryRead(Store, bases)).Append(ArchiveSpan.Read(Store, Candidates[^1]))
+        .Where(static spans => spans.Count > 0);
+
+    /// <summary>Stores the result of a verification, unless this reader's key is not the writer's, or it may only read.</summary>
+    public void Record(IGrouping<string, BaseName> timeline, Verification verification)
+    {
+        try
+        {
+            if (!IncludesDeleted(_call) && ArchiveSpan.TryRead(Store, [timeline.Last()]).Count > 0)
+            {
+                using var store = ArchiveStore.Open(OptionsOf(_call)); // It does not wait for a store that refuses.
+                verification.Store(store, timeline.Key);
+            }
+        }
+        catch (IOException failure)
+        {
+            _call.Console.Errors.WriteLine($"Warning: \"archive status\" will not show this result: {failure.Message}");
+        }
+    }
 
     public string DescribeAbsence() => $"there is no backup at {_call.Flags.Text("backup-url")}{DescribeDeleted()}";
 

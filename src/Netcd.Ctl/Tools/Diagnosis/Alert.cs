@@ -24,6 +24,8 @@ internal enum Alert
     NetcdBackupWithoutWriter,
     NetcdBackupUnreachable,
     NetcdBackupApart,
+    NetcdBackupSnapshotFailed,
+    NetcdBackupUnverified,
     NetcdHistoryLeftBehind,
     NetcdSettingsDiffer,
     NetcdDuplicatePeer,

@@ -3,6 +3,7 @@ using Netcd.Client.Members;
 using Netcd.Client.Statistics;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Tools.Archive;
 using Netcd.Ctl.V2.Keys;
 using Netcd.Raft;
 
@@ -15,7 +16,11 @@ internal static class DoctorCommand
     {
         Arguments = "[key]",
         Description = "The key is one that the user of --username should be able to read.",
-        Flags = [new(FlagKind.Switch, "production", "also check the checklist of production.md; an unmet item is a fault")],
+        Flags =
+        [
+            new(FlagKind.Switch, "production", "also check the checklist of production.md; an unmet item is a fault"),
+            .. ArchiveFlags.Source,
+        ],
         IsEtcdctlCommand = false,
         Run = RunAsync,
     };
@@ -45,6 +50,7 @@ internal static class DoctorCommand
             findings.AddRange(call.Flags.Switch("production") ? await ProductionDiagnosis.CheckAsync(options, members) : []);
         }
 
+        findings.AddRange(call.Flags.IsGiven("backup-url") ? await StatusCommand.DiagnoseAsync(call) : []);
         return DoctorReport.Print(
             call, [.. findings.Select(found => found.Level == FindingLevel.Good ? found : Explained(found))]);
 

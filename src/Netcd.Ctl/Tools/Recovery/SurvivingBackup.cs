@@ -57,7 +57,8 @@ internal sealed record SurvivingBackup(
         var ofOtherCluster =
             from timeline in read where known.Contains(timeline.Name) && timeline.Cluster != own?.Cluster select timeline.Name;
         var rivals = named is not null ? []
-            : copies.Count == 0 && history is null ? [.. all.Select(static bases => bases.Key)]
+            : copies.Count == 0 && history is null
+                ? [.. all.Select(static bases => bases.Key).Except(new LeftTimelines(store).ListDismissed())]
             : new LeftTimelines(store).Find(history, parent).Union(ofOtherCluster).ToList();
         return new SurvivingBackup(
             own is null ? null : own with { Name = "backup" },

@@ -751,8 +751,9 @@ internal static partial class MemberLog
     public static partial void AgentCompared(ILogger logger, long revision);
 
     [LoggerMessage(EventId = 7405, Level = LogLevel.Error,
-        Message = "the backup differs from {Endpoint}: {Difference}. It continues from a new base, but its points in time since the last "
-            + "comparison may be wrong. Check whether the members agree, with \"etcdctl endpoint hashkv --cluster\"")]
+        Message = "the backup differs from {Endpoint}: {Difference}. Unless another member agrees with it, it continues from a new "
+            + "base, and its points in time since the last comparison may be wrong. "
+            + "Check whether the members agree, with \"etcdctl endpoint hashkv --cluster\"")]
     public static partial void AgentDiffers(ILogger logger, string endpoint, string difference);
 
     [LoggerMessage(EventId = 7406, Level = LogLevel.Warning,
@@ -772,6 +773,22 @@ internal static partial class MemberLog
     [LoggerMessage(EventId = 7410, Level = LogLevel.Warning,
         Message = "a new base or the deletion of old objects has failed, and is tried again: {Reason}")]
     public static partial void AgentUpkeepFailed(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 7510, Level = LogLevel.Warning,
+        Message = "the backup cannot be written, so etcd's revisions wait in {Folder}")]
+    public static partial void AgentRecords(ILogger logger, string folder);
+
+    [LoggerMessage(EventId = 7511, Level = LogLevel.Error,
+        Message = "--endpoints lead only to another cluster, {Cluster}, which gets a history of its own. History {History} waits for its "
+            + "cluster until it is dismissed")]
+    public static partial void AgentAtOtherCluster(ILogger logger, string cluster, string history);
+
+    [LoggerMessage(EventId = 7512, Level = LogLevel.Information,
+        Message = "verified in {Seconds:0.0} s: a restore from the object store has the keys of etcd at revision {Revision}")]
+    public static partial void AgentVerified(ILogger logger, double seconds, long revision);
+
+    [LoggerMessage(EventId = 7513, Level = LogLevel.Error, Message = "the verification of the backup has failed: {Fault}")]
+    public static partial void AgentVerificationFailed(ILogger logger, string fault);
 
     [LoggerMessage(EventId = 6450, Level = LogLevel.Error,
         Message = "the backup's writer has met a bug in netcd, and begins anew; the cluster is not affected")]

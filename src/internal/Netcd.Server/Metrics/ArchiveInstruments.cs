@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Archiving;
 
 namespace Netcd.Server.Metrics;
@@ -41,6 +42,18 @@ internal static class ArchiveInstruments
             "netcd_backup_histories_left_behind",
             "On the writer, how many histories of the backup may have writes that this cluster lacks.",
             static status => status.IsWriter ? status.LeftBehind.Count : 0);
+        AddGauge(
+            "netcd_backup_snapshot_failed",
+            "On the writer, whether the last base, or an agent's last snapshot of etcd, has failed.",
+            static status => status.IsWriter && status.SnapshotFailure is not null ? 1 : 0);
+        AddVerification(
+            "netcd_backup_verification_timestamp_seconds",
+            "On the writer, when the backup was last verified; 0 if it never was.",
+            static last => last?.Time.ToUnixTimeSeconds());
+        AddVerification(
+            "netcd_backup_verification_duration_seconds", "How long that verification took.", static last => last?.Duration.TotalSeconds);
+        AddVerification(
+            "netcd_backup_verification_failed", "Whether that verification has failed.", static last => last?.HasFailed == true ? 1 : 0);
         meter.CreateObservableGauge(
             "netcd_backup_history_left_behind",
             () => (readStatus() is { IsWriter: true } status ? status.LeftBehind : [])
@@ -49,6 +62,9 @@ internal static class ArchiveInstruments
             "On the writer, 1 for each of those histories.");
         meter.CreateObservableCounter(
             "netcd_backup_gaps_total", () => readStatus()?.Gaps ?? 0, unit: null, "Spans of time that the backup has missed.");
+
+        void AddVerification(string name, string help, Func<Verification?, double?> read) =>
+            AddGauge(name, help, status => status.IsWriter ? read(Verification.Decisive(status.Verifications ?? [])) ?? 0 : null);
 
         void AddGauge(string name, string help, Func<ArchiveStatus, double?> read) => meter.CreateObservableGauge(
             name,

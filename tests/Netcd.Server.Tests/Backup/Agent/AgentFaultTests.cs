@@ -22,6 +22,7 @@ public sealed class AgentFaultTests
         world.Options = world.Options with
         {
             SnapshotInterval = TimeSpan.FromMinutes(2),
+            VerificationInterval = TimeSpan.FromMinutes(3),
             Archive = world.Options.Archive with { SegmentsPerBase = 10 },
         };
         var (compacts, restores) = (seed % 3 > 0, seed % 3 > 1);
@@ -60,7 +61,10 @@ public sealed class AgentFaultTests
         var chains = world.AssertExact();
         Assert.True(chains.Length <= etcd.Histories.Count, $"A timeline has no cause.\n{world.Log.All}");
         Assert.True(compacts || chains is [1], $"A gap has no cause.\n{world.Log.All}");
-        Assert.False(world.Log.Has("Exception") || world.Log.Has("differs"), world.Log.All);
+        Assert.False(world.Log.Has("Exception") || world.Log.Has("The restore differs"), world.Log.All);
+
+        // With one endpoint, a restore that the Raft log does not reveal looks like a damaged member.
+        Assert.InRange(world.Log.Count("the backup differs"), 0, world.Log.Count("was restored or replaced"));
         AssertTimes(world);
 
         async Task InjectAsync(int target)

@@ -23,7 +23,11 @@ internal sealed class AgentProcess : IMemberThreads, IObjectStore, IFileSystem
         {
             Archive = world.Options.Archive with { OpenBucket = _ => this, Threads = this },
             DataDirectory = folder,
-            Members = [() => world.Etcd.Connect(() => IsCutOff || _isKilled)],
+            Members =
+            [
+                .. world.OtherMembers.Prepend(world.Etcd).Select<FakeEtcd, Func<IEtcdConnection>>(
+                    member => () => member.Connect(() => IsCutOff || _isKilled)),
+            ],
             Files = this,
         };
         _agent = new BackupAgent(options, world.Clock, world.Log);
@@ -85,7 +89,8 @@ internal sealed class AgentProcess : IMemberThreads, IObjectStore, IFileSystem
     IReadOnlyList<string> IObjectStore.List(string folder, string after) =>
         [.. Objects.Keys.Where(name => name.StartsWith(folder, StringComparison.Ordinal) && string.CompareOrdinal(name, after) > 0)];
 
-    void IObjectStore.Delete(string name) => Objects.Remove(name);
+    void IObjectStore.Delete(string name) =>
+        _ = _world.RefusesDeletions ? throw new IOException("The object is too young.") : Objects.Remove(name);
 
     void IDisposable.Dispose()
     {

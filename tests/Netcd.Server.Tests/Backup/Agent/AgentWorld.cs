@@ -32,6 +32,7 @@ internal sealed class AgentWorld : IDisposable
         Options = new AgentOptions(archive, DataDirectory: "", Members: [])
         {
             ReadsAhead = false,
+            VerificationInterval = null, // Most tests count the snapshots.
             WatchedRevisionsMax = 40,
             OverlapRevisions = 16,
             ChangesPerCompaction = 30,
@@ -44,6 +45,9 @@ internal sealed class AgentWorld : IDisposable
 
     public FakeEtcd Etcd { get; }
 
+    /// <summary>What the later endpoints lead to, for the agents that start next.</summary>
+    public List<FakeEtcd> OtherMembers { get; } = [];
+
     public RecordingLog Log { get; } = new();
 
     /// <summary>For the agents that start next, and for readers.</summary>
@@ -52,6 +56,8 @@ internal sealed class AgentWorld : IDisposable
     public SortedDictionary<string, byte[]> Objects { get; } = new(StringComparer.Ordinal);
 
     public bool IsBucketDown { get; set; }
+
+    public bool RefusesDeletions { get; set; }
 
     public bool LosesResponses { get; set; }
 
@@ -104,6 +110,12 @@ internal sealed class AgentWorld : IDisposable
     {
         using var archive = ArchiveStore.Open(Options.Archive, Clock);
         return [.. archive.ListBases().GroupBy(static name => name.Chain.History).Select(bases => ArchiveSpan.Read(archive, bases))];
+    }
+
+    public T Read<T>(Func<ArchiveStore, T> read)
+    {
+        using var archive = ArchiveStore.Open(Options.Archive, Clock);
+        return read(archive);
     }
 
     /// <summary>Restores a point of the newest timeline, and reads from it.</summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Requests;
@@ -308,7 +309,7 @@ public sealed class BackupAgentTests : IDisposable
         var auth = _world.Restore(new PointInTime(), static store => store.Auth);
         Assert.Equal((true, "root", "new"), (auth.IsEnabled, Assert.Single(auth.Users).Key, auth.Users["root"].PasswordHash));
         Assert.Single(auth.Roles["app"].Permissions);
-        Assert.Equal((2, 0), (Etcd.Snapshots, agent.Status.Differences));
+        Assert.Equal((3, 0), (Etcd.Snapshots, agent.Status.Differences)); // The first, one for the change, and one after a minute.
     }
 
     [Theory]
@@ -560,13 +561,18 @@ public sealed class BackupAgentTests : IDisposable
     [Theory]
     [InlineData("3.6.4", "3.6.0")]
     [InlineData("3.7.1", "3.7.0")]
-    public async Task The_snapshot_of_a_newer_etcd_keeps_its_keys_users_and_storage_version(string release, string storageVersion)
+    [InlineData("3.7.1", "3.7.0", "3.8.0")] // One version newer than netcd knows.
+    public async Task The_snapshot_of_a_newer_etcd_keeps_its_keys_users_and_storage_version(
+        string release, string storageVersion, string? claimed = null)
     {
         using var fixture = EtcdFixture.Unpack($"etcd-{release}-v3");
         var path = $"{fixture.DataDirectories[0]}/member/snap/db";
         using var file = SavedSnapshot.Open(path, DataCopy.Files);
         var recorded = StoredBuckets.Load(file.Database.Buckets, MvccLoader.Buckets);
-        Etcd.RecordedDatabase = await File.ReadAllBytesAsync(path);
+        var text = Encoding.Latin1.GetString(await File.ReadAllBytesAsync(path));
+        Assert.Contains($"storageVersion{storageVersion}", text, StringComparison.Ordinal);
+        Etcd.RecordedDatabase = Encoding.Latin1.GetBytes(
+            text.Replace($"Version{storageVersion}", $"Version{claimed ?? storageVersion}", StringComparison.Ordinal));
         WriteMany((int)recorded.CurrentRevision - 1);
         _world.Options = _world.Options with { SnapshotInterval = TimeSpan.FromSeconds(5) };
         var agent = await _world.StartAndCatchUpAsync();

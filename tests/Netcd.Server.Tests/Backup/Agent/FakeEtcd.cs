@@ -37,6 +37,8 @@ internal sealed class FakeEtcd
     /// <summary>The TTL of each live lease.</summary>
     public SortedDictionary<long, long> Leases { get; } = [];
 
+    public string Endpoint { get; init; } = "http://etcd:2379";
+
     public ulong Cluster { get; set; } = 0xc1;
 
     public ulong Term { get; set; } = 2;
@@ -68,6 +70,9 @@ internal sealed class FakeEtcd
 
     /// <summary>The most revisions that a new watch had to catch up on.</summary>
     public long LongestCatchUp { get; private set; }
+
+    /// <summary>The most bytes of values that a new watch had to catch up on.</summary>
+    public long LargestCatchUp { get; private set; }
 
     public IEtcdConnection Connect(Func<bool> isCut) => new Connection(this, _generation, isCut);
 
@@ -183,13 +188,16 @@ internal sealed class FakeEtcd
     {
         private bool _isClosed;
 
-        public string Endpoint => "http://etcd:2379";
+        public string Endpoint => etcd.Endpoint;
 
         public Task<EtcdHeader> ReadAsync(CancellationToken cancellationToken) =>
             RespondAsync(() => new EtcdHeader(etcd.Cluster, etcd.Term, etcd.History.Revision), cancellationToken);
 
-        public Task<(ulong RaftIndex, long DbBytes)> ReadStatusAsync(CancellationToken cancellationToken) =>
-            RespondAsync(() => (etcd.RaftIndex, 100L << 20), cancellationToken);
+        public Task<EtcdStatus> ReadStatusAsync(CancellationToken cancellationToken) =>
+            RespondAsync(() => new EtcdStatus(etcd.RaftIndex, DbBytes: 100L << 20, UsedBytes: 100L << 20), cancellationToken);
+
+        public Task<UsersVersion?> ReadUsersVersionAsync(UsersVersion? last, bool mayUseLog, CancellationToken cancellationToken) =>
+            RespondAsync<UsersVersion?>(() => new((long)etcd._users.Auth.Revision, etcd._users.Auth.IsEnabled), cancellationToken);
 
         public Task<long> ReadGrantedTtlAsync(long lease, CancellationToken cancellationToken) =>
             RespondAsync(() => etcd.Leases.GetValueOrDefault(lease), cancellationToken);
@@ -199,6 +207,10 @@ internal sealed class FakeEtcd
         {
             RequireOpen();
             etcd.LongestCatchUp = Math.Max(etcd.LongestCatchUp, etcd.History.Revision - revision);
+            etcd.LargestCatchUp = Math.Max(
+                etcd.LargestCatchUp,
+                Enumerable.Range((int)revision, (int)Math.Max(etcd.History.Revision - revision + 1, 0))
+                    .SelectMany(later => etcd.History.ChangesAt(later)).Sum(static change => change.Value?.Length ?? 0L));
             while (true)
             {
                 await Task.Delay(PollInterval, etcd._time, cancellationToken);

@@ -8,7 +8,7 @@ namespace Netcd.Disk.Backend.Schema;
 /// <summary>The version of a directory's formats. etcd 3.6 and later record it in <c>db</c> before they write anything newer.</summary>
 public static class StorageVersion
 {
-    private static readonly Version NewestKnown = new(3, 7);
+    public static readonly Version NewestKnown = new(3, 7);
 
     /// <summary>Call it before judging a <c>db</c> or any file of its directory. Passes a file that is missing or corrupt.</summary>
     /// <exception cref="UnknownFormatException">The version is newer than those that netcd can read.</exception>
@@ -45,6 +45,13 @@ public static class StorageVersion
         {
             return null; // Whoever needs the file reports that.
         }
+    }
+
+    /// <summary>Returns the major and minor version of the cluster that has written an intact file; null if it names none.</summary>
+    public static Version? ReadClusterVersion(IFileSystem fileSystem, string backend)
+    {
+        using var file = fileSystem.Open(backend, FileOpenMode.Observe);
+        return Find(new BoltReader(file), BackendMembership.ClusterBucket, BackendSchema.ClusterVersionKey);
     }
 
     private static Version? Find(BoltReader reader, string bucket, string key) =>

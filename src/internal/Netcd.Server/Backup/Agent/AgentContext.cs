@@ -17,7 +17,12 @@ internal sealed record AgentContext(AgentOptions Options, ArchiveStore Archive, 
 
     public AgentClock Clock { get; } = new(Time, Options.Archive.NewId());
 
+    public Backlog Backlog { get; } = new(Folder, Options.Archive.Url);
+
     public AgentProgress Progress { get; } = new(Time, Logger);
+
+    /// <summary>Whether the object store has refused to delete this agent's question to the holder of the turn.</summary>
+    public bool KeepsQuestions { get; set; }
 
     public IMemberThreads Threads => Options.Archive.Threads;
 }

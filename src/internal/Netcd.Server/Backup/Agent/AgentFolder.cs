@@ -1,16 +1,16 @@
 using System.Globalization;
+using System.Text;
 using Netcd.Disk.Files;
 using Netcd.Disk.Objects;
 using Netcd.Server.Memory;
 
 namespace Netcd.Server.Backup.Agent;
 
-/// <summary>The agent's <c>--data-dir</c>. It has only working files and a few notes, so its loss costs the backup nothing.</summary>
+/// <summary>The agent's <c>--data-dir</c>. It has working files, a few notes, and the revisions that wait for their upload.</summary>
 internal sealed class AgentFolder : IDisposable
 {
-    private const string SnapshotFile = "agent-snapshot.db";
-
     private readonly IDisposable _lock;
+    private int _snapshots;
 
     /// <summary>Creates and locks the folder, and deletes what a killed agent has left.</summary>
     /// <exception cref="IOException">It cannot be used.</exception>
@@ -30,24 +30,25 @@ internal sealed class AgentFolder : IDisposable
             files.DeleteFile(PathOf(name));
         }
 
-        static bool IsTemporary(string name) => name == SnapshotFile || name.StartsWith(SpoolFile.Prefix, StringComparison.Ordinal);
+        static bool IsTemporary(string name) => name.StartsWith(SpoolFile.Prefix, StringComparison.Ordinal)
+            || (name.StartsWith("agent-snapshot", StringComparison.Ordinal) && name.EndsWith(".db", StringComparison.Ordinal));
     }
 
     public IFileSystem Files { get; }
 
     public string Path { get; }
 
-    public string SnapshotPath => PathOf(SnapshotFile);
+    public string NewSnapshotPath() => PathOf($"agent-snapshot-{Interlocked.Increment(ref _snapshots)}.db");
 
     public SpoolFile CreateSpool() => new(Files, Path);
 
     /// <summary>Frees the file in steps: all at once would stall an etcd on the same disk.</summary>
-    public void DeleteSnapshot()
+    public void DeleteSnapshot(string path)
     {
-        if (Files.FileExists(SnapshotPath))
+        if (Files.FileExists(path))
         {
-            using var retired = Files.Retire(SnapshotPath);
-            Files.DeleteFile(SnapshotPath);
+            using var retired = Files.Retire(path);
+            Files.DeleteFile(path);
             retired?.TryFree();
         }
     }
@@ -64,16 +65,27 @@ internal sealed class AgentFolder : IDisposable
     }
 
     /// <summary>Returns a number that <see cref="WriteNote"/> has stored; 0 if there is none, or if a crash has damaged it.</summary>
-    public long ReadNote(string name) =>
-        File.Exists(NotePath(name)) && long.TryParse(File.ReadAllText(NotePath(name)), CultureInfo.InvariantCulture, out var number)
-            ? number
-            : 0;
+    public long ReadNote(string name)
+    {
+        if (!Files.FileExists(NotePath(name)))
+        {
+            return 0;
+        }
 
-    public void WriteNote(string name, long number) => File.WriteAllText(NotePath(name), number.ToString(CultureInfo.InvariantCulture));
+        using var file = Files.Open(NotePath(name), FileOpenMode.Read);
+        Span<byte> text = stackalloc byte[32];
+        return long.TryParse(text[..file.Read(offset: 0, text)], CultureInfo.InvariantCulture, out var number) ? number : 0;
+    }
+
+    public void WriteNote(string name, long number)
+    {
+        using var file = Files.Open(NotePath(name), FileOpenMode.CreatePrivate);
+        file.Write(offset: 0, Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture)));
+    }
 
     public void Dispose() => _lock.Dispose();
 
     private string NotePath(string name) => PathOf($"agent-{name}");
 
-    private string PathOf(string name) => System.IO.Path.Combine(Path, name);
+    public string PathOf(string name) => System.IO.Path.Combine(Path, name);
 }

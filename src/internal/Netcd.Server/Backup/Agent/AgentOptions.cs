@@ -9,8 +9,11 @@ namespace Netcd.Server.Backup.Agent;
 /// <param name="Members">For each endpoint, a function that returns a new connection to it.</param>
 public sealed record AgentOptions(ArchiveOptions Archive, string DataDirectory, IReadOnlyList<Func<IEtcdConnection>> Members)
 {
-    /// <summary>The time between two snapshots for the users and roles (<c>--snapshot-interval</c>).</summary>
+    /// <summary>The time between two snapshots that check the keys and the users (<c>--snapshot-interval</c>).</summary>
     public TimeSpan SnapshotInterval { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>The time between two restores that are compared with a snapshot; null for none.</summary>
+    internal TimeSpan? VerificationInterval { get; init; } = TimeSpan.FromDays(1);
 
     /// <summary>Whether the connections name a user, who may lack the right to take a snapshot.</summary>
     public bool HasCredentials { get; init; }

@@ -19,6 +19,7 @@ internal sealed class AgentProgress(TimeProvider time, ILogger logger)
     private long? _confirmedAt;
     private long? _failingSince;
     private string? _failure;
+    private string? _cause; // The last failure that was no mere pause.
     private string? _announced;
     private long _readRevision;
     private bool _isDisproved;
@@ -33,6 +34,14 @@ internal sealed class AgentProgress(TimeProvider time, ILogger logger)
         }
     }
 
+    /// <summary>Returns the reason for an operator. Only a bug needs its stack.</summary>
+    public static string Describe(Exception failure) => failure switch
+    {
+        OutOfMemoryException => "the agent has run out of memory. Give it more: it keeps an index of etcd's keys and old revisions.",
+        IOException or UnauthorizedAccessException => failure.Message,
+        _ => failure.ToString(),
+    };
+
     public AgentStatus Read()
     {
         using var scope = _gate.EnterScope();
@@ -44,7 +53,9 @@ internal sealed class AgentProgress(TimeProvider time, ILogger logger)
             : null;
         var lag = problem is null && _readRevision <= _status.Revision ? TimeSpan.Zero : age;
         var lastWriteAge = time.GetUtcNow() - _status.Archive.LastWrite;
-        return _status with { Problem = problem, Archive = _status.Archive with { Lag = lag, LastWriteAge = lastWriteAge } };
+        var failure = _status.SnapshotFailure ?? _status.Archive.SnapshotFailure;
+        var archive = _status.Archive with { Lag = lag, LastWriteAge = lastWriteAge, SnapshotFailure = failure };
+        return _status with { Problem = problem, Archive = archive };
     }
 
     public void Update(Func<AgentStatus, AgentStatus> change)
@@ -112,7 +123,9 @@ internal sealed class AgentProgress(TimeProvider time, ILogger logger)
         using var scope = _gate.EnterScope();
         var isFirst = _failingSince is null;
         _failingSince ??= time.GetTimestamp();
-        _failure = failure is IOException or UnauthorizedAccessException ? failure.Message : failure.ToString();
+        var isPause = failure is SnapshotPauseException;
+        _failure = isPause && _cause is not null ? $"{_cause.TrimEnd('.')}. Now {failure.Message}" : Describe(failure);
+        _cause = isPause ? _cause : _failure;
         if (isFirst && failure is EtcdException)
         {
             MemberLog.AgentLeavesMember(logger, _failure);
@@ -127,7 +140,7 @@ internal sealed class AgentProgress(TimeProvider time, ILogger logger)
 
     private void ForgetFailure()
     {
-        _failure = null;
+        (_failure, _cause) = (null, null);
         _failingSince = null;
         _log.Set(TimeSpan.Zero);
     }
@@ -148,4 +161,14 @@ public sealed record AgentStatus(ArchiveStatus Archive)
 
     /// <summary>The Unix time of the last snapshot whose users and roles the backup has; 0 if unknown.</summary>
     public long LastSnapshotMs { get; init; }
+
+    /// <summary>The Unix time at which those were last known to be etcd's.</summary>
+    public long UsersMs { get; init; }
+
+    /// <summary>Why the last snapshot for a check has failed; null if it has not.</summary>
+    internal string? SnapshotFailure { get; init; }
 }
+
+/// <summary>The agent needs a snapshot, and may not take one yet.</summary>
+internal sealed class SnapshotPauseException(TimeSpan pause)
+    : IOException($"the agent needs another snapshot, and waits {Math.Ceiling(pause.TotalSeconds)} s to spare etcd.");

@@ -47,7 +47,7 @@ internal sealed class AgentTurn : IAsyncDisposable
     {
         var holder = await agent.Threads.CallAsync(() => FindHolder(List(agent, cluster)));
         if (holder is not null && NumbersOf(holder).Agent != (ulong)agent.Folder.ReadNote(Note)
-            && await IsAnsweredAsync(agent, cluster, holder, cancellationToken))
+            && (await IsSeenAsync(agent, cluster) || await IsAnsweredAsync(agent, cluster, holder, cancellationToken)))
         {
             return null;
         }
@@ -103,6 +103,10 @@ internal sealed class AgentTurn : IAsyncDisposable
         _end.Dispose();
     }
 
+    /// <summary>Questions that cannot be deleted would pile up. So the holder's heartbeat is enough there.</summary>
+    private static async Task<bool> IsSeenAsync(AgentContext agent, ulong cluster) =>
+        agent.KeepsQuestions && await agent.Threads.CallAsync(() => Heartbeat.IsFresh(agent.Archive, cluster));
+
     private static async Task<bool> IsAnsweredAsync(AgentContext agent, ulong cluster, string holder, CancellationToken cancellationToken)
     {
         var question = $"{holder}-{agent.Archive.NowMs:x16}-{agent.Options.Archive.NewId():x8}";
@@ -113,7 +117,7 @@ internal sealed class AgentTurn : IAsyncDisposable
             const long StaleMs = 60_000;
             var names = List(agent, cluster);
             var stale = $"{holder}-{agent.Archive.NowMs - StaleMs:x16}";
-            TryDelete(agent, names.Where(name => name.StartsWith(question, StringComparison.Ordinal)
+            agent.KeepsQuestions = !agent.Archive.TryDelete(names.Where(name => name.StartsWith(question, StringComparison.Ordinal)
                 || (name.StartsWith($"{holder}-", StringComparison.Ordinal) && string.CompareOrdinal(name, stale) < 0)));
             return names.Contains(question + Answered) || FindHolder(names) != holder;
         });
@@ -132,11 +136,11 @@ internal sealed class AgentTurn : IAsyncDisposable
         var others = List(agent, cluster).Where(name => !name.StartsWith(own, StringComparison.Ordinal)).ToList();
         if (FindHolder(others) is { } rival && NumbersOf(rival).Turn >= number)
         {
-            TryDelete(agent, [own]);
+            agent.Archive.TryDelete([own]);
             return null;
         }
 
-        TryDelete(agent, others);
+        agent.Archive.TryDelete(others);
         return own;
     }
 
@@ -153,21 +157,6 @@ internal sealed class AgentTurn : IAsyncDisposable
 
     private static void Create(AgentContext agent, string name) =>
         agent.Archive.Objects.TryCreate(name, agent.Archive.Seal(name, content: []));
-
-    private static void TryDelete(AgentContext agent, IEnumerable<string> names)
-    {
-        try
-        {
-            foreach (var name in names)
-            {
-                agent.Archive.Objects.Delete(name);
-            }
-        }
-        catch (IOException)
-        {
-            // A bucket with a retention policy refuses to delete a young object. A later attempt deletes it.
-        }
-    }
 
     private async Task KeepAsync()
     {

@@ -2,20 +2,23 @@ namespace Netcd.Server.Backup.Agent;
 
 /// <summary>What has arrived from a member within about a tenth of a second.</summary>
 /// <param name="Time">When the last of the events arrived.</param>
+/// <param name="Revision">The last revision that has arrived so far.</param>
 /// <param name="Messages">The encoded responses of the watch. They hold whole revisions.</param>
 /// <param name="Ttls">The granted TTL of each lease in the events; 0 for one that has ended.</param>
 /// <param name="Confirmations">The linearizable reads that have ended meanwhile.</param>
 internal sealed record Arrival(
-    ClockReading Time, ReadOnlyMemory<byte> Messages, IReadOnlyDictionary<long, long> Ttls, IReadOnlyList<Confirmation> Confirmations)
+    ClockReading Time, long Revision, ReadOnlyMemory<byte> Messages, IReadOnlyDictionary<long, long> Ttls,
+    IReadOnlyList<Confirmation> Confirmations)
 {
     public static Arrival Decode(byte[] content)
     {
         using var input = new BinaryReader(new MemoryStream(content));
         var time = ReadTime();
+        var revision = input.ReadInt64();
         var ttls = Enumerable.Range(0, input.ReadInt32()).ToDictionary(_ => input.ReadInt64(), _ => input.ReadInt64());
         var confirmations = Enumerable.Range(0, input.ReadInt32()).Select(_ => new Confirmation(
             input.ReadInt64(), ReadTime(), input.ReadInt64(), new RaftCount(input.ReadUInt64(), input.ReadInt64()))).ToList();
-        return new Arrival(time, content.AsMemory((int)input.BaseStream.Position), ttls, confirmations);
+        return new Arrival(time, revision, content.AsMemory((int)input.BaseStream.Position), ttls, confirmations);
 
         ClockReading ReadTime() => new(input.ReadInt64(), input.ReadUInt32());
     }
@@ -26,6 +29,7 @@ internal sealed record Arrival(
         var content = new MemoryStream(Messages.Length + HeadBytesHint + (Ttls.Count * 2 * sizeof(long)));
         using var output = new BinaryWriter(content);
         WriteTime(Time);
+        output.Write(Revision);
         output.Write(Ttls.Count);
         foreach (var (lease, ttl) in Ttls)
         {

@@ -18,8 +18,9 @@ public sealed class BackupAgent : IDisposable
 
     private readonly AgentContext _agent;
     private readonly SnapshotTaker _taker;
+    private readonly OutageRecorder _recorder;
+    private readonly ClusterChoice _clusters;
     private (TimelineWriter Timeline, MemberFollower Follower)? _turn;
-    private int _member;
 
     /// <summary>Reads the key and opens the folder. It accesses neither etcd nor the object store.</summary>
     /// <exception cref="IOException">A setting is invalid.</exception>
@@ -28,6 +29,8 @@ public sealed class BackupAgent : IDisposable
         var archive = ArchiveStore.OpenForWriting(options.Archive, time);
         _agent = new AgentContext(options, archive, new AgentFolder(options.Files, options.DataDirectory), time, logger);
         _taker = new SnapshotTaker(_agent);
+        _recorder = new OutageRecorder(_agent, _taker);
+        _clusters = new ClusterChoice(_agent);
     }
 
     /// <summary>How long a stop waits for the last revisions. etcd keeps the others for the next start.</summary>
@@ -50,8 +53,14 @@ public sealed class BackupAgent : IDisposable
         }
         catch (IOException failure) when (failure is not ArchiveException)
         {
-            throw new IOException($"--backup-url cannot be used: {failure.Message}", failure);
+            // If this folder has worked with that URL, the object store is only down, and the agent must keep following etcd.
+            if (_agent.Backlog.Timeline is null)
+            {
+                throw new IOException($"--backup-url cannot be used: {failure.Message}", failure);
+            }
         }
+
+        await _clusters.FindOwnAsync(cancellationToken);
 
         if (_agent.Options.HasCredentials)
         {
@@ -79,6 +88,7 @@ public sealed class BackupAgent : IDisposable
             await Task.Delay(pause, _agent.Time, stopping).ConfigureAwait(AgentContext.IgnoreFailure);
         }
 
+        await _recorder.StopAsync();
         await EndTurnAsync();
     }
 
@@ -94,11 +104,11 @@ public sealed class BackupAgent : IDisposable
         while (true)
         {
             var failures = new List<string>();
-            for (_member = 0; _member < _agent.Options.Members.Count; _member++)
+            for (var tried = 0; tried < _agent.Options.Members.Count; tried++, _clusters.MoveOn())
             {
                 try
                 {
-                    using var etcd = _agent.Options.Members[_member]();
+                    using var etcd = _clusters.Connect();
                     var header = await etcd.ReadAsync(cancellationToken);
                     if (triesSnapshot)
                     {
@@ -125,8 +135,49 @@ public sealed class BackupAgent : IDisposable
     /// <summary>Uses one connection for as long as it serves. Returns the pause before the next.</summary>
     private async Task<TimeSpan> ConnectAsync(CancellationToken stopping, CancellationToken cancellationToken)
     {
-        using var etcd = _agent.Options.Members[_member]();
+        using var etcd = _clusters.Connect();
         var cluster = (await etcd.ReadAsync(stopping)).Cluster;
+        try
+        {
+            await _clusters.AcceptAsync(cluster, etcd.Endpoint, stopping);
+            await TakeTurnAsync(cluster, stopping);
+            await (_turn?.Timeline.LoadAsync(cancellationToken) ?? Task.CompletedTask);
+        }
+        catch (IOException failure) when (failure is not EtcdException)
+        {
+            _recorder.Start();
+            throw;
+        }
+
+        if (_turn is not var (_, follower))
+        {
+            await _recorder.StopAsync();
+            _agent.Backlog.Clear();
+            return StandbyInterval;
+        }
+
+        using var leaving = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        var returning = LeaveForOwnClusterAsync();
+        try
+        {
+            await follower.FollowAsync(etcd, leaving.Token, cancellationToken);
+            return RetryDelayMin;
+        }
+        finally
+        {
+            leaving.CancelHere();
+            await returning.ConfigureAwait(AgentContext.IgnoreFailure);
+        }
+
+        async Task LeaveForOwnClusterAsync()
+        {
+            await _clusters.WaitForOwnAsync(cluster, leaving.Token);
+            leaving.CancelHere();
+        }
+    }
+
+    private async Task TakeTurnAsync(ulong cluster, CancellationToken stopping)
+    {
         if (_turn?.Timeline.Turn is { } held && (held.IsLost || held.Cluster != cluster))
         {
             _agent.Progress.OnDisproved();
@@ -135,22 +186,19 @@ public sealed class BackupAgent : IDisposable
 
         if (_turn is null && await AgentTurn.TakeAsync(_agent, cluster, stopping) is { } turn)
         {
-            var timeline = new TimelineWriter(_agent, turn);
-            _turn = (timeline, new MemberFollower(_agent, timeline, _taker));
+            if (_clusters.LeftTimeline is { } left)
+            {
+                MemberLog.AgentAtOtherCluster(_agent.Logger, $"{cluster:x}", left);
+            }
+
+            var timeline = new TimelineWriter(_agent, turn, _clusters.LeftTimeline);
+            _turn = (timeline, new MemberFollower(_agent, timeline, _taker, _recorder));
         }
 
         if (_agent.Progress.SetWriter(_turn is not null) && _turn is null)
         {
             MemberLog.AgentStandsBy(_agent.Logger, $"{cluster:x}");
         }
-
-        if (_turn is not var (_, follower))
-        {
-            return StandbyInterval;
-        }
-
-        await follower.FollowAsync(etcd, stopping, cancellationToken);
-        return RetryDelayMin;
     }
 
     private async Task<TimeSpan> RecoverAsync(Exception failure, bool isStopping)
@@ -162,7 +210,7 @@ public sealed class BackupAgent : IDisposable
 
         if (failure is EtcdException)
         {
-            _member = (_member + 1) % _agent.Options.Members.Count;
+            _clusters.MoveOn();
         }
 
         if (_turn?.Timeline is { Appender.IsInDoubt: true } timeline)

@@ -15,6 +15,7 @@ internal sealed class ChainAppender : IAsyncDisposable
     private readonly ChainWriter _writer;
     private readonly ChainUpkeep _upkeep;
     private readonly Deadline _check;
+    private Verification? _verification;
     private bool _isClaimed;
 
     public ChainAppender(AgentContext agent, AgentTurn turn, OpenChain chain, Replica replica)
@@ -29,6 +30,7 @@ internal sealed class ChainAppender : IAsyncDisposable
         _writer = new ChainWriter(archive, replica.Store, chain, claim) { IsOnTrial = false };
         _upkeep = new ChainUpkeep(_writer, archive, options, () => options.Retention, bases, agent.Threads, agent.Time, agent.Logger);
         _check = new Deadline(agent.Time);
+        agent.Progress.UpdateArchive(static status => status with { Verifications = null });
 
         BaseUpload StartUpload(CancellationToken abandoned) =>
             new(archive, agent.Folder.CreateSpool(), agent.Threads, agent.Time, options.UploadInterval, abandoned)
@@ -48,8 +50,10 @@ internal sealed class ChainAppender : IAsyncDisposable
     public Task Job => _upkeep.Job;
 
     /// <summary>Uploads the replica's new entries. It tries until that succeeds, while later revisions wait on disk.</summary>
+    /// <param name="onFailure">Is called after each attempt that has failed.</param>
+    /// <param name="cancellationToken">Ends the attempts.</param>
     /// <exception cref="IOException">The turn is lost.</exception>
-    public async Task SaveAsync(CancellationToken cancellationToken)
+    public async Task SaveAsync(Action onFailure, CancellationToken cancellationToken)
     {
         var entries = Replica.TakeEntries();
         while (true)
@@ -67,6 +71,7 @@ internal sealed class ChainAppender : IAsyncDisposable
             catch (IOException failure) when (!_turn.IsLost)
             {
                 _agent.Progress.OnFailed(failure);
+                onFailure();
                 await RunJobsAsync(mayStartBase: false); // The object store may be full.
                 await Task.Delay(_agent.Options.Archive.UploadInterval / 2, _agent.Time, cancellationToken);
             }
@@ -86,6 +91,30 @@ internal sealed class ChainAppender : IAsyncDisposable
         }
     }
 
+    /// <summary>Records the result of a verification, in the object store if that works.</summary>
+    public async Task RecordAsync(Verification verification, long revision)
+    {
+        if (verification.HasFailed)
+        {
+            MemberLog.AgentVerificationFailed(_agent.Logger, verification.Fault);
+        }
+        else
+        {
+            MemberLog.AgentVerified(_agent.Logger, verification.Duration.TotalSeconds, revision);
+        }
+
+        _verification = verification;
+        _agent.Progress.UpdateArchive(status => status with { Verifications = WithOwn(status.Verifications ?? []) });
+        try
+        {
+            await _agent.Threads.Run(() => verification.Store(_agent.Archive, Chain.Name.TimelineId));
+        }
+        catch (IOException failure)
+        {
+            _verification = verification with { Fault = $"its result was not stored: {failure.Message}" }; // So it is soon repeated.
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         var job = _upkeep.Job;
@@ -93,6 +122,9 @@ internal sealed class ChainAppender : IAsyncDisposable
         await job.ConfigureAwait(AgentContext.IgnoreFailure);
         await _agent.Threads.Run(Replica.Dispose);
     }
+
+    private IReadOnlyList<Verification> WithOwn(IReadOnlyList<Verification> others) =>
+        _verification is null ? others : [.. others.Where(static one => !one.IsByAgent), _verification];
 
     private void Upload(List<ArchivedEntry> entries)
     {
@@ -125,6 +157,7 @@ internal sealed class ChainAppender : IAsyncDisposable
             MemberLog.AgentUpkeepFailed(_agent.Logger, failure.Message);
         }
 
+        _agent.Progress.UpdateArchive(status => status with { SnapshotFailure = _upkeep.BaseFailure });
         _upkeep.StartJob(mayStartBase, mayDelete: !_turn.IsLost);
     }
 
@@ -134,7 +167,8 @@ internal sealed class ChainAppender : IAsyncDisposable
         try
         {
             var noted = new LeftTimelines(_agent.Archive).ListNoted(Chain.Name.TimelineId);
-            _agent.Progress.UpdateArchive(status => status with { LeftBehind = noted });
+            var stored = Verification.Read(_agent.Archive, Chain.Name.TimelineId);
+            _agent.Progress.UpdateArchive(status => status with { LeftBehind = noted, Verifications = WithOwn(stored) });
             deleted = !_agent.Archive.ListAllBases().Any(name => name.Chain == newest.Chain && name.Index >= newest.Index)
                 ? $"base {newest.ManifestName}"
                 : FindMissingSegment(after: manifest.Head.Segments) is { } number ? $"segment {number} of chain {Chain.Name}"

@@ -20,26 +20,27 @@ internal sealed class EtcdSnapshot : IDisposable
     private const int RevisionBytesMax = 128 * 1024 * 1024;
 
     private readonly AgentFolder _folder;
+    private readonly string _path;
     private readonly SavedSnapshot _file;
     private readonly IReadOnlyList<BucketSource> _buckets;
 
-    /// <summary>Opens the file in <see cref="AgentFolder.SnapshotPath"/>.</summary>
+    /// <summary>Opens a file in the folder.</summary>
     /// <exception cref="IOException">It is incomplete or damaged.</exception>
-    public EtcdSnapshot(AgentFolder folder, ClockReading time)
+    public EtcdSnapshot(AgentFolder folder, string path, ClockReading time)
     {
-        (_folder, Time) = (folder, time);
-        _file = SavedSnapshot.Open(folder.SnapshotPath, folder.Files);
+        (_folder, _path, Time) = (folder, path, time);
+        _file = SavedSnapshot.Open(path, folder.Files);
         try
         {
             _file.RequireValidHash();
-            Disk.Backend.Schema.StorageVersion.RequireKnown(folder.Files, folder.SnapshotPath);
+            StorageVersion = ChooseStorageVersion(_file.StorageVersion);
+            ClusterVersion = Disk.Backend.Schema.StorageVersion.ReadClusterVersion(folder.Files, path);
 
             // No watch reports the end of an alarm, and one that stayed would refuse the later writes in a restore.
             _buckets = [.. _file.BucketsToRestore().Where(static bucket => bucket.Name is not (MvccBuckets.Alarms or MvccBuckets.Tokens))];
             Revision = StoredBuckets.ReadRevision(_buckets);
             CompactedRevision = StoredBuckets.Load(_buckets, [MvccBuckets.Meta]).CompactedRevision;
             Users = StoredBuckets.ReadAuth(_buckets);
-            StorageVersion = _file.StorageVersion is { } version ? new Version(version.Major, version.Minor, build: 0) : null;
         }
         catch
         {
@@ -60,6 +61,11 @@ internal sealed class EtcdSnapshot : IDisposable
 
     /// <inheritdoc cref="V3Data.StorageVersion"/>
     public Version? StorageVersion { get; }
+
+    public Version? ClusterVersion { get; }
+
+    /// <summary>What etcd has reported just before the snapshot.</summary>
+    public UsersVersion? UsersVersion { get; init; }
 
     /// <summary>Copies the data into stores that can be changed.</summary>
     public LogReplay Load()
@@ -129,9 +135,10 @@ internal sealed class EtcdSnapshot : IDisposable
         V3Result.Found Read(RangeRequest request) => (V3Result.Found)store.Range(request with { Revision = revision });
     }
 
-    /// <summary>Queues the revisions after one and up to another, as a watch would. Returns false if it cannot supply each.</summary>
-    public bool TryQueue(long after, long last, ArrivalQueue queue)
+    /// <summary>Continues a queue up to a revision, as a watch would. Returns false if it cannot supply each.</summary>
+    public bool TryQueue(long last, ArrivalQueue queue)
     {
+        var after = queue.Revision;
         var leases = StoredBuckets.Load(_buckets, [MvccBuckets.Leases]).Leases;
         var events = new ArrayBufferWriter<byte>();
         var ttls = new Dictionary<long, long>();
@@ -160,7 +167,7 @@ internal sealed class EtcdSnapshot : IDisposable
 
         void Flush()
         {
-            queue.Add(new Arrival(Time, events.WrittenMemory, ttls, Confirmations: []));
+            queue.Add(new Arrival(Time, revision, events.WrittenMemory, ttls, Confirmations: []));
             events.ResetWrittenCount();
             ttls.Clear();
         }
@@ -169,7 +176,16 @@ internal sealed class EtcdSnapshot : IDisposable
     public void Dispose()
     {
         _file.Dispose();
-        _folder.DeleteSnapshot();
+        _folder.DeleteSnapshot(_path);
+    }
+
+    /// <summary>The backup has the newest format that netcd knows. Each comparison shows whether the keys still fit into it.</summary>
+    private static Version? ChooseStorageVersion(Version? found)
+    {
+        var known = Disk.Backend.Schema.StorageVersion.NewestKnown;
+        return found is null ? null
+            : found <= new Version(known.Major, known.Minor + 1) ? new Version(found.Major, Math.Min(found.Minor, known.Minor), build: 0)
+            : throw new IOException($"the snapshot is of etcd {found}, and this agent knows etcd {known} and the next. Upgrade the agent.");
     }
 
     private void ReadKeys(Action<RevisionKey, ReadOnlySpan<byte>> visit) =>

@@ -10,8 +10,13 @@ public interface IEtcdConnection : IDisposable
     /// <summary>Makes a linearizable read.</summary>
     Task<EtcdHeader> ReadAsync(CancellationToken cancellationToken);
 
-    /// <summary>Returns the member's commit index, and the size of its backend database.</summary>
-    Task<(ulong RaftIndex, long DbBytes)> ReadStatusAsync(CancellationToken cancellationToken);
+    Task<EtcdStatus> ReadStatusAsync(CancellationToken cancellationToken);
+
+    /// <summary>Returns what changes with the users and roles; null if the member does not report it.</summary>
+    /// <param name="last">The previous result, which may spare a request.</param>
+    /// <param name="mayUseLog">Whether all members can apply <c>AuthStatus</c>. It is a log entry, at which etcd 3.4 panics.</param>
+    /// <param name="cancellationToken">Cancels the requests.</param>
+    Task<UsersVersion?> ReadUsersVersionAsync(UsersVersion? last, bool mayUseLog, CancellationToken cancellationToken);
 
     /// <summary>Returns the TTL with which a lease was granted; 0 if the lease has ended.</summary>
     Task<long> ReadGrantedTtlAsync(long lease, CancellationToken cancellationToken);
@@ -25,6 +30,12 @@ public interface IEtcdConnection : IDisposable
 
 /// <summary>The header of a response.</summary>
 public readonly record struct EtcdHeader(ulong Cluster, ulong Term, long Revision);
+
+/// <summary>A member's commit index, and the size of its backend database and of the pages in use.</summary>
+public readonly record struct EtcdStatus(ulong RaftIndex, long DbBytes, long UsedBytes);
+
+/// <summary>The auth revision, and whether authentication is on. etcd turns it on without raising that revision.</summary>
+public readonly record struct UsersVersion(long Revision, bool IsEnabled);
 
 /// <summary>A connection to a member is of no further use.</summary>
 public sealed class EtcdException(string message) : IOException(message)

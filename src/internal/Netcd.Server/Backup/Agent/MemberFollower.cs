@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Logging;
 
 namespace Netcd.Server.Backup.Agent;
@@ -8,7 +10,7 @@ namespace Netcd.Server.Backup.Agent;
 /// Between two connections, anything may have happened to etcd. So a chain continues only if the member repeats its last revisions, or
 /// if a snapshot has the same keys.
 /// </remarks>
-internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline, SnapshotTaker taker)
+internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline, SnapshotTaker taker, OutageRecorder recorder)
 {
     /// <summary>An idle backup records its time so often. After a crash, a restore knows that nothing was written until then.</summary>
     private const long IdleEntryMs = 10 * 60_000;
@@ -16,9 +18,13 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
     private static readonly TimeSpan StatusLagMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StopInterval = TimeSpan.FromMilliseconds(100);
 
+    private readonly UsersWatch _users = new(agent, taker);
+    private readonly SecondOpinion _opinion = new(agent);
+    private readonly HeartbeatWriter _heartbeats = new(agent.Archive, agent.Threads, agent.Time);
+    private RevisionFeed? _feed;
     private long _compactedRevision;
     private bool _needsSnapshot;
-    private long? _unsavedSnapshotMs;
+    private (long TimeMs, UsersVersion? Users)? _unsavedSnapshot;
 
     /// <summary>Returns when the agent must connect again at once, or has saved its last revisions.</summary>
     /// <param name="etcd">A member of the turn's cluster.</param>
@@ -27,8 +33,8 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
     public async Task FollowAsync(IEtcdConnection etcd, CancellationToken stopping, CancellationToken cancellationToken)
     {
         agent.Folder.RequireRoom(bytes: 0);
-        await timeline.LoadAsync(cancellationToken);
-        var (indexBefore, _) = await etcd.ReadStatusAsync(cancellationToken);
+        await SaveBacklogAsync(cancellationToken);
+        var indexBefore = (await etcd.ReadStatusAsync(cancellationToken)).RaftIndex;
         var header = await etcd.ReadAsync(cancellationToken);
         var raft = RaftCount.Of(header, indexBefore);
         if (await FindRestoreAsync(etcd, header, cancellationToken) is { } evidence)
@@ -37,19 +43,22 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         }
 
         // A lower term proves nothing: a member that has caught up by a Raft snapshot reports its old one until the next entry.
-        var overlap = header.Term < timeline.End?.Raft.Term ? null : FindOverlap(header.Revision);
+        var overlap = header.Term < timeline.End?.Raft.Term ? null : await FindOverlapAsync(etcd, cancellationToken);
         if (overlap is null && taker.Pause > TimeSpan.Zero)
         {
-            throw new IOException($"the agent needs another snapshot, and waits {Math.Ceiling(taker.Pause.TotalSeconds)} s to spare etcd.");
+            throw new SnapshotPauseException(taker.Pause);
         }
 
         // The watch begins before the snapshot, so it has nothing to catch up on afterwards.
+        agent.Backlog.Clear();
+        var missed = overlap is null && timeline.Appender is { Replica: var old } ? agent.Backlog.Begin(old.Revision) : null;
         var position = overlap - 1 ?? header.Revision;
-        await using var feed = new RevisionFeed(etcd, header, position, agent, cancellationToken);
+        await using var feed = _feed = new RevisionFeed(etcd, header, agent.Backlog.Begin(position), agent, cancellationToken);
         try
         {
-            if (overlap is not null || await JoinBySnapshotAsync(etcd, header.Revision, raft, cancellationToken))
+            if (overlap is not null || await JoinBySnapshotAsync(etcd, header.Revision, raft, missed, cancellationToken))
             {
+                agent.Backlog.Bind(timeline.Appender!.Chain.Name); // An overlap or a snapshot has led here.
                 await ReadFeedAsync(etcd, feed, position, stopping, cancellationToken);
             }
         }
@@ -58,6 +67,33 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
             _needsSnapshot |= ended.NeedsSnapshot;
             _compactedRevision = Math.Max(_compactedRevision, ended.CompactedRevision);
         }
+    }
+
+    /// <summary>Uploads what earlier connections have left, and what the recorder adds meanwhile. That has stopped on return.</summary>
+    private async Task SaveBacklogAsync(CancellationToken cancellationToken)
+    {
+        do
+        {
+            foreach (var queue in agent.Backlog.Queues)
+            {
+                if (timeline.Appender is not { Chain.Name: var chain } appender || agent.Backlog.Timeline != (chain.Cluster, chain.History))
+                {
+                    break;
+                }
+
+                var position = queue.Rewind();
+                var outcome = position > appender.Replica.Revision ? QueueOutcome.Skipped
+                    : await SaveAllAsync(new QueueReader(queue, appender.Replica, position), cancellationToken);
+                if (outcome is QueueOutcome.OtherHistory or QueueOutcome.Differs)
+                {
+                    // The member that is there now decides. The replica may have applied the revision that differs.
+                    agent.Backlog.Unbind();
+                    await timeline.UnloadAsync();
+                    await timeline.LoadAsync(cancellationToken);
+                }
+            }
+        }
+        while (await recorder.StopAsync());
     }
 
     /// <summary>Returns the proof that the member's history is not the timeline's, as a clause; null if there is none.</summary>
@@ -86,10 +122,9 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
     }
 
     /// <summary>Returns where a watch must start to repeat some of the replica's revisions; null if it takes a snapshot.</summary>
-    private long? FindOverlap(long etcdRevision)
+    private async Task<long?> FindOverlapAsync(IEtcdConnection etcd, CancellationToken cancellationToken)
     {
-        if (_needsSnapshot || timeline.Appender?.Replica is not { } replica
-            || etcdRevision - replica.Revision > agent.Options.WatchedRevisionsMax)
+        if (_needsSnapshot || timeline.Appender?.Replica is not { } replica)
         {
             return null;
         }
@@ -102,13 +137,14 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
             return null; // A few equal writes, such as heartbeats, may follow a difference that etcd has compacted.
         }
 
-        return start <= replica.Revision || (replica.Revision == 1 && start == 2) ? start : null;
+        var hasOverlap = start <= replica.Revision || (replica.Revision == 1 && start == 2);
+        return hasOverlap && await CatchUpCost.IsLowAsync(etcd, replica.Revision, agent, cancellationToken) ? start : null;
     }
 
     /// <summary>Brings the timeline to a revision, or beyond it. Returns false if the agent must connect again.</summary>
-    private async Task<bool> JoinBySnapshotAsync(IEtcdConnection etcd, long revision, RaftCount raft, CancellationToken cancellationToken)
+    private async Task<bool> JoinBySnapshotAsync(
+        IEtcdConnection etcd, long revision, RaftCount raft, ArrivalQueue? missed, CancellationToken cancellationToken)
     {
-        using var missed = new ArrivalQueue(agent.Folder);
         var old = timeline.Appender?.Replica;
         var purpose = old is null ? "for a new base" : $"for what has happened since revision {old.Revision}";
         using (var snapshot = await taker.TakeAsync(etcd, copies: old is null ? 2 : 1, purpose, cancellationToken))
@@ -119,36 +155,60 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
             }
 
             (_needsSnapshot, _compactedRevision) = (false, snapshot.CompactedRevision);
-            if (old is not null && await agent.Threads.CallAsync(() => snapshot.FindDifference(old.Store, old.Revision, cancellationToken))
-                is { } difference)
+            if (old is not null && missed is not null)
             {
-                await timeline.LeaveAsync(difference);
-            }
-            else if (old is not null && !await agent.Threads.CallAsync(() => snapshot.TryQueue(old.Revision, revision, missed)))
-            {
-                await timeline.EndChainAsync(snapshot.CompactedRevision > old.Revision
-                    ? $"etcd has compacted its revisions up to {snapshot.CompactedRevision}."
-                    : "One of those revisions is missing in etcd, or too large for the backup.");
+                await ContinueAsync(snapshot, old, missed);
             }
 
             if (timeline.Appender is null)
             {
+                if (missed is not null)
+                {
+                    agent.Backlog.Delete(missed);
+                }
+
                 await BeginChainAsync(snapshot, raft);
                 return true;
             }
         }
 
         taker.ShortenPause();
+        agent.Backlog.Bind(timeline.Appender.Chain.Name);
+        var reader = new QueueReader(missed!, old!, old!.Revision); // The chain continues, so it has a replica.
+        return await AcceptAsync(await SaveAllAsync(reader, cancellationToken), reader, etcd);
 
-        var reader = new QueueReader(missed, old!, old!.Revision); // The chain continues, so it has a replica.
-        QueueOutcome outcome;
-        do
+        async Task ContinueAsync(EtcdSnapshot snapshot, Replica replica, ArrivalQueue queue)
         {
-            outcome = await SaveNextAsync(reader, mayCompact: true, cancellationToken);
-        }
-        while (outcome == QueueOutcome.Full);
+            if (await agent.Threads.CallAsync(() => snapshot.FindDifference(replica.Store, replica.Revision, cancellationToken))
+                is { } difference)
+            {
+                await LeaveAsync(etcd, difference, isProven: raft.Term < replica.Raft.Term);
+                return;
+            }
 
-        return await AcceptAsync(outcome, reader, etcd);
+            _opinion.OnAgreement();
+            if (!await agent.Threads.CallAsync(() => snapshot.TryQueue(revision, queue)))
+            {
+                await timeline.EndChainAsync(snapshot.CompactedRevision > replica.Revision
+                    ? $"etcd has compacted its revisions up to {snapshot.CompactedRevision}."
+                    : "One of those revisions is missing in etcd, or too large for the backup.");
+            }
+        }
+    }
+
+    /// <summary>Ends the timeline because a member has other keys, unless another member may show that this one is damaged.</summary>
+    private async Task LeaveAsync(IEtcdConnection etcd, string difference, bool isProven)
+    {
+        agent.Backlog.Unbind();
+        agent.Progress.OnDisproved();
+        if (!isProven && _opinion.Suspect(etcd.Endpoint, difference, mayBeRestore: true) is { } suspicion)
+        {
+            _needsSnapshot = true;
+            taker.ShortenPause();
+            throw suspicion;
+        }
+
+        await timeline.LeaveAsync(difference);
     }
 
     private async Task ReadFeedAsync(
@@ -156,7 +216,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
     {
         var appender = timeline.Appender!; // An overlap or a snapshot has led here.
         var reader = new QueueReader(feed.Queue, appender.Replica, position);
-        await using var check = new SnapshotCheck(agent, taker, etcd, cancellationToken);
+        await using var check = new SnapshotCheck(agent, taker, _users, etcd, cancellationToken);
         for (long? stoppedAt = null; ;)
         {
             var hasEnded = feed.Completion.IsCompleted;
@@ -171,9 +231,8 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
             stoppedAt ??= stopping.IsCancellationRequested ? agent.Time.GetTimestamp() : null;
             var isLast = reader.Confirmed?.StartedAt >= stoppedAt && appender.Chain.Base is not null;
             await PublishAsync(appender, reader.Confirmed, isLast, cancellationToken);
-            var mayCheck = reader.Confirmed is not null && _unsavedSnapshotMs is null && !hasEnded;
-            if (isLast || (await check.StepAsync(appender.Replica, mayCheck) is var (snapshot, difference)
-                && !await AcceptAsync(snapshot, difference, etcd)))
+            var mayCheck = reader.Confirmed is not null && _unsavedSnapshot is null && !hasEnded;
+            if (isLast || (await check.StepAsync(appender, mayCheck) is { } result && !await AcceptAsync(result, etcd)))
             {
                 return;
             }
@@ -185,6 +244,27 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         }
     }
 
+    private async Task<QueueOutcome> SaveAllAsync(QueueReader reader, CancellationToken cancellationToken)
+    {
+        QueueOutcome outcome;
+        do
+        {
+            outcome = await SaveNextAsync(reader, mayCompact: true, cancellationToken);
+        }
+        while (outcome == QueueOutcome.Full);
+
+        return outcome;
+    }
+
+    /// <summary>While the feed runs, it fills the backlog itself.</summary>
+    private void OnSaveFailed()
+    {
+        if (_feed is not { Completion.IsCompleted: false })
+        {
+            recorder.Start();
+        }
+    }
+
     /// <summary>Applies and uploads up to one segment.</summary>
     private async Task<QueueOutcome> SaveNextAsync(QueueReader reader, bool mayCompact, CancellationToken cancellationToken)
     {
@@ -192,6 +272,8 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         appender.IsInDoubt = true;
         var outcome = await agent.Threads.CallAsync(() =>
         {
+            reader.Queue.DropTaken(); // The last step has uploaded those.
+            agent.Folder.RequireRoom(bytes: 0);
             var read = reader.Read();
             if (mayCompact && read is QueueOutcome.Empty or QueueOutcome.Full && reader.Position == appender.Replica.Revision)
             {
@@ -200,7 +282,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
 
             return read;
         });
-        await appender.SaveAsync(cancellationToken);
+        await appender.SaveAsync(OnSaveFailed, cancellationToken);
         if (outcome != QueueOutcome.Differs)
         {
             await appender.TendAsync();
@@ -221,10 +303,11 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
                 _needsSnapshot = true;
                 return false;
             case QueueOutcome.OtherHistory:
-                await timeline.LeaveAsync($"it has other changes at revision {reader.Position + 1}");
+                await LeaveAsync(etcd, $"it has other changes at revision {reader.Position + 1}", isProven: false);
                 return false;
             case QueueOutcome.Differs:
-                ReportDifference(etcd, $"revision {reader.Position + 1} has another result");
+                agent.Backlog.Unbind();
+                _opinion.Report(etcd.Endpoint, $"revision {reader.Position + 1} has another result");
                 await timeline.EndChainAsync("The backup has differed from etcd.");
                 return false;
             default:
@@ -232,48 +315,49 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         }
     }
 
-    /// <summary>Takes the users of a daily snapshot, and disposes of it. Returns false if it has become a new chain's base.</summary>
-    private async Task<bool> AcceptAsync(EtcdSnapshot snapshot, string? difference, IEtcdConnection etcd)
+    /// <summary>Takes the users of a snapshot, and disposes of it. Returns false if it has become a new chain's base.</summary>
+    private async Task<bool> AcceptAsync(CheckedSnapshot result, IEtcdConnection etcd)
     {
-        using var owned = snapshot;
+        using var snapshot = result.Snapshot;
         var appender = timeline.Appender!; // The snapshot was compared with its replica.
         var replica = appender.Replica;
-        if (difference is not null)
+        if (result.Verification is { } verification)
         {
-            ReportDifference(etcd, difference);
+            await appender.RecordAsync(verification, snapshot.Revision);
         }
-        else
+
+        if (result.Difference is not { } difference)
         {
             MemberLog.AgentCompared(agent.Logger, snapshot.Revision);
+            _opinion.OnAgreement();
             var time = snapshot.Time.Ms > replica.LastTime.Ms ? snapshot.Time : replica.LastTime;
             appender.IsInDoubt = true;
-            if (snapshot.StorageVersion == replica.StorageVersion
+            if (!result.IsBackupDamaged && snapshot.StorageVersion == replica.StorageVersion
                 && await agent.Threads.CallAsync(() => replica.TrySetUsers(snapshot.Users, time)))
             {
                 appender.IsInDoubt = false;
-                _unsavedSnapshotMs = snapshot.Time.Ms;
+                _unsavedSnapshot = (snapshot.Time.Ms, snapshot.UsersVersion);
                 taker.ShortenPause();
                 return true;
             }
         }
+        else if (_opinion.Suspect(etcd.Endpoint, difference, mayBeRestore: false) is { } suspicion)
+        {
+            throw suspicion; // The snapshot stays due, and the next member sends it.
+        }
 
+        agent.Backlog.Unbind();
         await timeline.EndChainAsync(gapReason: null);
         await BeginChainAsync(snapshot, replica.Raft);
         return false;
-    }
-
-    private void ReportDifference(IEtcdConnection etcd, string difference)
-    {
-        MemberLog.AgentDiffers(agent.Logger, etcd.Endpoint, difference);
-        agent.Progress.Update(static status => status with { Differences = status.Differences + 1 });
-        agent.Progress.OnDisproved();
     }
 
     private async Task BeginChainAsync(EtcdSnapshot snapshot, RaftCount raft)
     {
         await timeline.BeginChainAsync(snapshot, raft);
         _compactedRevision = snapshot.CompactedRevision;
-        _unsavedSnapshotMs = snapshot.Time.Ms;
+        _unsavedSnapshot = (snapshot.Time.Ms, snapshot.UsersVersion);
+        _heartbeats.Hurry();
     }
 
     /// <summary>Reports what the last upload has made restorable. Without a base, that is nothing.</summary>
@@ -287,14 +371,24 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         if (read.Revision == appender.Replica.Revision && read.Time.Ms - appender.Replica.LastTime.Ms > (isLast ? 0 : IdleEntryMs))
         {
             appender.Replica.AddEmpty(read.Time);
-            await appender.SaveAsync(cancellationToken);
+            await appender.SaveAsync(OnSaveFailed, cancellationToken);
         }
 
         agent.Progress.OnSaved(appender.Chain.Name, appender.Chain.Head.Last, read);
-        if (_unsavedSnapshotMs is { } timeMs)
+        if (_unsavedSnapshot is var (timeMs, users))
         {
-            taker.MarkUsed(timeMs);
-            _unsavedSnapshotMs = null;
+            taker.MarkUsed(timeMs, users);
+            _unsavedSnapshot = null;
+            _heartbeats.Hurry();
+        }
+
+        if (_heartbeats.IsDue && agent.Progress.Read() is { Problem: null } status)
+        {
+            await _heartbeats.StoreAsync(new Heartbeat(appender.Chain.Name, appender.Chain.Head.Last.Id.Index, read.Time.Ms)
+            {
+                UsersMs = status.UsersMs,
+                Failure = status.Archive.SnapshotFailure ?? "",
+            });
         }
     }
 

@@ -13,6 +13,8 @@ internal sealed class QueueReader(ArrivalQueue queue, Replica replica, long posi
     private readonly Queue<Confirmation> _ahead = [];
     private readonly long _first = position + 1;
 
+    public ArrivalQueue Queue => queue;
+
     /// <summary>The last revision that it has passed on.</summary>
     public long Position { get; private set; } = position;
 

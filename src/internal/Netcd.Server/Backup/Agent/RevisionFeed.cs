@@ -9,11 +9,17 @@ internal sealed class RevisionFeed : IAsyncDisposable
     /// <summary>Beyond this, the watch waits until the events are on disk.</summary>
     private const int UnqueuedBytesMax = 8 * 1024 * 1024;
 
+    /// <summary>etcd buffers so many responses for a watcher. After that, it reads the later revisions as for a new watch.</summary>
+    private const int BufferedResponses = 256;
+
     private const int ParallelLookups = 32;
     private const int ReadsPerStatus = 10;
 
     private static readonly TimeSpan QueueInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ReadInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>For so long the agent may not read its watch, as when it is frozen.</summary>
+    private static readonly TimeSpan HoldUpMax = TimeSpan.FromSeconds(2);
 
     /// <summary>For so long the watch may be silent although there are revisions. etcd needs seconds for a large deletion.</summary>
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(30);
@@ -28,20 +34,24 @@ internal sealed class RevisionFeed : IAsyncDisposable
     private EtcdHeader _header;
     private long _revision;
     private long _heardAt;
+    private long _ranAt;
+    private long _bytesPerRevision;
+    private volatile bool _isLarge = true; // Whether etcd has so much that a watcher which falls behind can harm it.
 
     /// <summary>Starts the feed.</summary>
     /// <param name="etcd">The member.</param>
     /// <param name="header">That of the read on which the decision to watch it rests.</param>
-    /// <param name="revision">The revision before the first.</param>
+    /// <param name="queue">An empty queue. The watch begins after its revision.</param>
     /// <param name="agent">The agent.</param>
     /// <param name="cancellationToken">Ends it.</param>
-    public RevisionFeed(IEtcdConnection etcd, EtcdHeader header, long revision, AgentContext agent, CancellationToken cancellationToken)
+    public RevisionFeed(
+        IEtcdConnection etcd, EtcdHeader header, ArrivalQueue queue, AgentContext agent, CancellationToken cancellationToken)
     {
-        (_etcd, _header, _revision, _agent) = (etcd, header, revision, agent);
+        (_etcd, _header, _revision, _agent) = (etcd, header, queue.Revision, agent);
         _revisionAtStart = header.Revision;
-        _heardAt = agent.Time.GetTimestamp();
+        _heardAt = _ranAt = agent.Time.GetTimestamp();
         _end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Queue = new ArrivalQueue(agent.Folder);
+        Queue = queue;
         Completion = RunAsync();
     }
 
@@ -55,12 +65,11 @@ internal sealed class RevisionFeed : IAsyncDisposable
         _end.CancelHere();
         await Completion.ConfigureAwait(AgentContext.IgnoreFailure);
         _end.Dispose();
-        Queue.Dispose();
     }
 
     private async Task RunAsync()
     {
-        Task[] loops = [WatchAsync(), ConfirmAsync(), QueueAsync()];
+        Task[] loops = [WatchAsync(), ConfirmAsync(), QueueAsync(), KeepTimeAsync()];
         var first = await Task.WhenAny(loops);
         _end.CancelHere();
         await Task.WhenAll(loops).ConfigureAwait(AgentContext.IgnoreFailure);
@@ -71,6 +80,7 @@ internal sealed class RevisionFeed : IAsyncDisposable
     {
         await foreach (var encoded in _etcd.WatchAsync(_revision + 1, _end.Token))
         {
+            RequireNoHoldUp(Volatile.Read(ref _ranAt));
             var message = WatchMessage.Decode(encoded);
             if (message.CancelReason is { } reason)
             {
@@ -83,13 +93,33 @@ internal sealed class RevisionFeed : IAsyncDisposable
                 Add(encoded.Span, message.Events);
             }
 
-            while (Volatile.Read(ref _batch).Messages.WrittenCount > UnqueuedBytesMax)
+            for (var since = _agent.Time.GetTimestamp(); Volatile.Read(ref _batch).Messages.WrittenCount > UnqueuedBytesMax;)
             {
+                RequireNoHoldUp(since);
                 await Task.Delay(QueueInterval / 10, _agent.Time, _end.Token);
             }
         }
 
         throw new EtcdException($"{_etcd.Endpoint} has closed the watch");
+    }
+
+    private async Task KeepTimeAsync()
+    {
+        while (true)
+        {
+            await Task.Delay(HoldUpMax / 4, _agent.Time, _end.Token);
+            RequireNoHoldUp(_ranAt);
+            Volatile.Write(ref _ranAt, _agent.Time.GetTimestamp());
+        }
+    }
+
+    /// <summary>etcd reads nothing for a watcher that is blocked. So the watch ends before it is read again.</summary>
+    private void RequireNoHoldUp(long since)
+    {
+        if (_isLarge && _agent.Time.GetElapsedTime(since) > HoldUpMax)
+        {
+            throw new EtcdException($"the agent was held up, and its watch at {_etcd.Endpoint} may be far behind");
+        }
     }
 
     private void Add(ReadOnlySpan<byte> encoded, List<EtcdEvent> events)
@@ -106,6 +136,8 @@ internal sealed class RevisionFeed : IAsyncDisposable
             }
         }
 
+        var count = Math.Max(1, events[^1].Fields.ModRevision - _revision);
+        _bytesPerRevision = ((_bytesPerRevision * BufferedResponses) + encoded.Length) / (BufferedResponses + count);
         _revision = events[^1].Fields.ModRevision;
         _heardAt = _agent.Time.GetTimestamp();
     }
@@ -117,7 +149,8 @@ internal sealed class RevisionFeed : IAsyncDisposable
         {
             if (reads % ReadsPerStatus == 0)
             {
-                (raftIndex, _) = await _etcd.ReadStatusAsync(_end.Token);
+                var status = await _etcd.ReadStatusAsync(_end.Token);
+                (raftIndex, _isLarge) = (status.RaftIndex, status.UsedBytes > CatchUpCost.BytesMax);
             }
 
             var startedAt = _agent.Time.GetTimestamp();
@@ -147,7 +180,8 @@ internal sealed class RevisionFeed : IAsyncDisposable
         {
             _heardAt = confirmation.StartedAt;
         }
-        else if (behind > 2 * _agent.Options.WatchedRevisionsMax || _agent.Time.GetElapsedTime(_heardAt) > SilenceMax)
+        else if (behind > 2 * _agent.Options.WatchedRevisionsMax || _agent.Time.GetElapsedTime(_heardAt) > SilenceMax
+            || (behind > BufferedResponses && behind * _bytesPerRevision > CatchUpCost.BytesMax))
         {
             // Older etcds drop the deletions of the revision that they have compacted, so a new watch would be silent too.
             throw new EtcdException($"the watch at {_etcd.Endpoint} is {behind} revisions behind")
@@ -164,14 +198,16 @@ internal sealed class RevisionFeed : IAsyncDisposable
         {
             await Task.Delay(QueueInterval, _agent.Time, _end.Token).ConfigureAwait(AgentContext.IgnoreFailure);
             Batch batch;
+            long revision;
             using (_gate.EnterScope())
             {
-                (batch, _batch) = (_batch, new Batch());
+                (batch, _batch, revision) = (_batch, new Batch(), _revision);
             }
 
             if (batch.Messages.WrittenCount + batch.Confirmations.Count > 0)
             {
-                var arrival = new Arrival(batch.Time, batch.Messages.WrittenMemory, await ReadTtlsAsync(batch), batch.Confirmations);
+                var ttls = await ReadTtlsAsync(batch);
+                var arrival = new Arrival(batch.Time, revision, batch.Messages.WrittenMemory, ttls, batch.Confirmations);
                 await _agent.Threads.Run(() => Queue.Add(arrival));
             }
         }

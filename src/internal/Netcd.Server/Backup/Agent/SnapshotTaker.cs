@@ -14,8 +14,14 @@ internal sealed class SnapshotTaker
     private const string UsedNote = "snapshot-time";
     private const string AttemptNote = "attempt-time";
     private const string PauseNote = "attempt-pause";
+    private const string UsersNote = "snapshot-users";
+    private const string VersionNote = "cluster-minor";
     private const long PauseMsMin = 2000;
     private const long PauseMsMax = 15 * 60_000;
+
+    /// <summary>Kubernetes keeps five minutes of revisions, so an agent that has missed some must not wait that long.</summary>
+    private const long GoodPauseMsMax = 2 * 60_000;
+
     private const int ChunkBytes = 1024 * 1024;
 
     /// <summary>A download that makes no progress for so long is canceled, also if it waits for the local disk.</summary>
@@ -26,33 +32,45 @@ internal sealed class SnapshotTaker
     private long _attemptMs;
     private long _pauseMs;
     private long _downloadMs;
+    private long _clusterMinor;
 
     public SnapshotTaker(AgentContext agent)
     {
         _agent = agent;
         _attemptMs = agent.Folder.ReadNote(AttemptNote);
         _pauseMs = agent.Folder.ReadNote(PauseNote);
+        _clusterMinor = agent.Folder.ReadNote(VersionNote);
+        UsedUsers = agent.Folder.ReadNote(UsersNote) is > 0 and var users ? new UsersVersion((users / 2) - 1, users % 2 == 1) : null;
         SetUsed(agent.Folder.ReadNote(UsedNote));
     }
 
     /// <summary>How long the next snapshot must wait.</summary>
     public TimeSpan Pause => TimeSpan.FromMilliseconds(Math.Max(0, _pauseMs - MsSince(_attemptMs)));
 
-    /// <summary>Whether the users and roles need a new snapshot, and may have one.</summary>
-    public bool IsDue => MsSince(_usedMs) >= _agent.Options.SnapshotInterval.TotalMilliseconds && Pause == TimeSpan.Zero;
+    /// <summary>Whether the interval has passed since the last snapshot that was used.</summary>
+    public bool IsDue => MsSince(_usedMs) >= _agent.Options.SnapshotInterval.TotalMilliseconds;
 
-    /// <summary>Records that the backup has the users and roles of the snapshot from that time.</summary>
-    public void MarkUsed(long timeMs)
+    /// <summary>The version of the users and roles in the backup; null if it is not known.</summary>
+    public UsersVersion? UsedUsers { get; private set; }
+
+    public Task<UsersVersion?> ReadUsersAsync(IEtcdConnection etcd, UsersVersion? last, CancellationToken cancellationToken) =>
+        etcd.ReadUsersVersionAsync(last, mayUseLog: _clusterMinor >= 5, cancellationToken);
+
+    /// <summary>Records that the backup has the users and roles of a snapshot.</summary>
+    public void MarkUsed(long timeMs, UsersVersion? users)
     {
         SetUsed(timeMs);
+        UsedUsers = users;
         _agent.Folder.WriteNote(UsedNote, timeMs);
+        _agent.Folder.WriteNote(UsersNote, users is var (revision, isEnabled) ? (2 * (revision + 1)) + (isEnabled ? 1 : 0) : 0);
+        _agent.Folder.WriteNote(VersionNote, _clusterMinor);
     }
 
     /// <summary>Ends the backoff, since a snapshot has shown that all is well. The next only waits to keep etcd's load low.</summary>
     public void ShortenPause()
     {
         const int PausePerDownload = 10;
-        _pauseMs = Math.Min(PausePerDownload * _downloadMs, PauseMsMax);
+        _pauseMs = Math.Min(PausePerDownload * _downloadMs, GoodPauseMsMax);
         _agent.Folder.WriteNote(PauseNote, _pauseMs);
     }
 
@@ -63,7 +81,7 @@ internal sealed class SnapshotTaker
     public async Task<EtcdSnapshot> TakeAsync(IEtcdConnection etcd, int copies, string purpose, CancellationToken cancellationToken)
     {
         var folder = _agent.Folder;
-        var (_, dbBytes) = await etcd.ReadStatusAsync(cancellationToken);
+        var dbBytes = (await etcd.ReadStatusAsync(cancellationToken)).DbBytes;
         folder.RequireRoom(copies * dbBytes);
 
         // Snapshots that succeed count too: whatever needs them so often must not load etcd without end.
@@ -72,25 +90,29 @@ internal sealed class SnapshotTaker
         MarkAttempt();
         var miB = MemoryBudget.ToMiB(dbBytes);
         MemberLog.AgentTakesSnapshot(_agent.Logger, miB, etcd.Endpoint, purpose);
+        var path = folder.NewSnapshotPath();
         try
         {
-            var time = await DownloadAsync(etcd, cancellationToken);
+            var users = await ReadUsersAsync(etcd, UsedUsers, cancellationToken);
+            var time = await DownloadAsync(etcd, path, cancellationToken);
             _downloadMs = MsSince(_attemptMs);
-            return await _agent.Threads.CallAsync(() => new EtcdSnapshot(folder, time));
+            var snapshot = await _agent.Threads.CallAsync(() => new EtcdSnapshot(folder, path, time) { UsersVersion = users });
+            _clusterMinor = snapshot.ClusterVersion?.Minor ?? 0;
+            return snapshot;
         }
         catch
         {
-            await _agent.Threads.Run(folder.DeleteSnapshot);
+            await _agent.Threads.Run(() => folder.DeleteSnapshot(path));
             MarkAttempt();
             throw;
         }
     }
 
-    private async Task<ClockReading> DownloadAsync(IEtcdConnection etcd, CancellationToken cancellationToken)
+    private async Task<ClockReading> DownloadAsync(IEtcdConnection etcd, string path, CancellationToken cancellationToken)
     {
         using var stall = new CancellationTokenSource(StallMax, _agent.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stall.Token, cancellationToken);
-        using var file = _agent.Folder.Files.Open(_agent.Folder.SnapshotPath, FileOpenMode.CreatePrivate);
+        using var file = _agent.Folder.Files.Open(path, FileOpenMode.CreatePrivate);
         ClockReading? time = null;
         var offset = 0L;
         try
@@ -126,7 +148,7 @@ internal sealed class SnapshotTaker
     private void SetUsed(long timeMs)
     {
         _usedMs = timeMs;
-        _agent.Progress.Update(status => status with { LastSnapshotMs = timeMs });
+        _agent.Progress.Update(status => status with { LastSnapshotMs = timeMs, UsersMs = timeMs });
     }
 
     /// <summary>A time in the future counts as long ago, or a wrong clock would stop the snapshots.</summary>

@@ -65,12 +65,7 @@ internal sealed class StoredTimeline : IDisposable
     public Replica Load(ArchiveSpan span, AgentTurn turn, CancellationToken cancellationToken)
     {
         // From the newest base only: if that is damaged, the chain must not continue.
-        var newest = span with { Bases = [span.Bases[^1]] };
-        using var replay = ArchiveReplay.Open(_archive, newest, new PointInTime(), _agent.Folder.Path, bytes =>
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            _agent.Folder.RequireRoom(bytes);
-        });
+        using var replay = Open(span with { Bases = [span.Bases[^1]] }, new PointInTime(), cancellationToken);
         var end = span.End.Last;
         if (replay.Point.Mark != end.Mark || replay.Point.Revision != end.Revision)
         {
@@ -85,5 +80,27 @@ internal sealed class StoredTimeline : IDisposable
         return new Replica(replay.TakeLog(), last, turn, _agent.Options);
     }
 
+    /// <summary>Restores a snapshot's revision from the newest base before it, and compares the keys.</summary>
+    /// <exception cref="ArchiveException">An object is damaged or missing, or the keys differ.</exception>
+    public void Verify(ChainName chain, EtcdSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        var point = new PointInTime { Revision = snapshot.Revision };
+        var spans = ArchiveSpan.Read(_archive, _archive.ListBases().Where(name => name.Chain == chain));
+        var span = spans is [] ? throw new ArchiveException($"The backup has no base of chain {chain}.") : point.FindIn(spans);
+        var newest = span.Bases.Last(name => _archive.ReadManifest(name).Point.Revision <= snapshot.Revision);
+        using var replay = Open(span with { Bases = [newest] }, point, cancellationToken);
+        if (snapshot.FindDifference(replay.V3Store, snapshot.Revision, cancellationToken) is { } difference)
+        {
+            throw new ArchiveException($"The restore differs from etcd's snapshot: {difference}.");
+        }
+    }
+
     public void Dispose() => _archive.Dispose();
+
+    private ArchiveReplay Open(ArchiveSpan span, PointInTime point, CancellationToken cancellationToken) =>
+        ArchiveReplay.Open(_archive, span, point, _agent.Folder.Path, bytes =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            _agent.Folder.RequireRoom(bytes);
+        });
 }

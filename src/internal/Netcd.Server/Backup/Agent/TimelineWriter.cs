@@ -7,12 +7,15 @@ using Netcd.Server.Logging;
 namespace Netcd.Server.Backup.Agent;
 
 /// <summary>The timeline that an agent writes during one turn: which chain it is in, and where the next begins.</summary>
-internal sealed class TimelineWriter(AgentContext agent, AgentTurn turn) : IAsyncDisposable
+/// <param name="agent">The agent.</param>
+/// <param name="turn">Its turn.</param>
+/// <param name="otherTimeline">That of the agent's own cluster, if the turn is for another.</param>
+internal sealed class TimelineWriter(AgentContext agent, AgentTurn turn, string? otherTimeline) : IAsyncDisposable
 {
     /// <summary>The last chain of the timeline that has a base, once it cannot be continued.</summary>
     private (OpenChain Chain, RaftCount Raft, string? GapReason)? _ended;
 
-    private string? _leftTimeline;
+    private readonly List<string> _leftTimelines = otherTimeline is null ? [] : [otherTimeline];
     private bool _isLoaded;
 
     public AgentTurn Turn => turn;
@@ -37,6 +40,7 @@ internal sealed class TimelineWriter(AgentContext agent, AgentTurn turn) : IAsyn
         _ended = null;
         if (await agent.Threads.CallAsync(() => stored.FindEnd(turn.Cluster)) is { } span)
         {
+            await NoteLeftAsync(span.Chain);
             var chain = await agent.Threads.CallAsync(() => stored.Open(span));
             try
             {
@@ -77,8 +81,9 @@ internal sealed class TimelineWriter(AgentContext agent, AgentTurn turn) : IAsyn
     /// <summary>Ends the timeline, since etcd has another history.</summary>
     public async Task LeaveAsync(string reason)
     {
-        _leftTimeline = (Appender?.Chain ?? _ended?.Chain)?.Name.TimelineId;
-        MemberLog.AgentLeavesTimeline(agent.Logger, _leftTimeline ?? "", reason);
+        var left = (Appender?.Chain ?? _ended?.Chain)?.Name.TimelineId;
+        MemberLog.AgentLeavesTimeline(agent.Logger, left ?? "", reason);
+        _leftTimelines.AddRange(left is null ? [] : [left]);
         agent.Progress.OnDisproved();
         _ended = null;
         await DisposeAppenderAsync();
@@ -93,12 +98,7 @@ internal sealed class TimelineWriter(AgentContext agent, AgentTurn turn) : IAsyn
         var entry = new Entry { Type = EntryType.Normal, Id = id };
         var last = new ArchivedEntry(entry, point, ApplyRules.None) { Clock = snapshot.Time.Clock };
         var chain = NewChain(last);
-        if (_leftTimeline is { } left)
-        {
-            await agent.Threads.Run(() => new LeftTimelines(agent.Archive).Add(chain.Name.TimelineId, [left]));
-            _leftTimeline = null;
-        }
-
+        await NoteLeftAsync(chain.Name);
         var log = await agent.Threads.CallAsync(snapshot.Load);
         Appender = new ChainAppender(agent, turn, chain, new Replica(log, last, turn, agent.Options));
     }
@@ -107,6 +107,15 @@ internal sealed class TimelineWriter(AgentContext agent, AgentTurn turn) : IAsyn
     {
         await DisposeAppenderAsync();
         await turn.DisposeAsync();
+    }
+
+    private async Task NoteLeftAsync(ChainName chain)
+    {
+        if (_leftTimelines.Count > 0)
+        {
+            await agent.Threads.Run(() => new LeftTimelines(agent.Archive).Add(chain.TimelineId, _leftTimelines));
+            _leftTimelines.Clear();
+        }
     }
 
     private void Continue(OpenChain chain, Replica replica)

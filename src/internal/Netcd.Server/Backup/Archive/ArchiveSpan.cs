@@ -8,6 +8,9 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
 {
     public ChainName Chain => Bases[0].Chain;
 
+    /// <summary>Whether a backup agent has written it, which learns of users and roles only from snapshots.</summary>
+    public bool IsByAgent => Bases[0].Index >= Agent.AgentTurn.FirstIndex;
+
     /// <summary>When its timeline began. Unlike <see cref="First"/>, the retention does not move that.</summary>
     public DateTimeOffset HistoryStart { get; private init; }
 
@@ -22,6 +25,9 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
 
     /// <summary>The clocks of its whole timeline.</summary>
     internal TimelineClocks Clocks { get; private init; } = new([], nowMs: 0);
+
+    /// <summary>Returns the last point with the time until which nothing else was written, as far as the backup knows.</summary>
+    public ArchivePoint VouchedEnd(Heartbeat? heartbeat) => Last with { TimeMs = Math.Max(Last.TimeMs, heartbeat?.TimeMs ?? 0) };
 
     /// <summary>Reads the spans of an archive, oldest first. A damaged object takes only the points in time that need it.</summary>
     /// <param name="archive">The archive.</param>
@@ -47,7 +53,7 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
     }
 
     /// <summary>Reads the spans of another timeline. There are none if it has another key.</summary>
-    internal static IReadOnlyList<ArchiveSpan> TryRead(ArchiveStore archive, IEnumerable<BaseName> bases)
+    public static IReadOnlyList<ArchiveSpan> TryRead(ArchiveStore archive, IEnumerable<BaseName> bases)
     {
         try
         {

@@ -75,6 +75,12 @@ public sealed class ArchiveStore : IDisposable
         }
     }
 
+    /// <summary>Adds up the stored size of a timeline's bases and segments.</summary>
+    public long MeasureBytes(ChainName timeline) => new[] { BaseFolder, PartFolder, LogFolder }
+        .SelectMany(folder => Objects.Scan(folder, after: ""))
+        .Where(found => found.Name.Contains($"/{timeline.Cluster:x16}-{timeline.TimelineId}-", StringComparison.Ordinal))
+        .Sum(static found => found.Bytes);
+
     public void Dispose() => Objects.Dispose();
 
     /// <inheritdoc cref="Open(ArchiveOptions)"/>
@@ -128,20 +134,30 @@ public sealed class ArchiveStore : IDisposable
         var folder = $"{ProbeFolder}{member.Value:x16}/";
         var name = $"{folder}{NowMs:x16}";
         Objects.TryCreate(name, Seal(name, content: []));
+        TryDelete(Objects.List(folder, after: ""));
+    }
+
+    /// <summary>Returns false at the first refusal: a bucket with a retention policy deletes no young object.</summary>
+    internal bool TryDelete(IEnumerable<string> names)
+    {
         try
         {
-            foreach (var probe in Objects.List(folder, after: ""))
+            foreach (var name in names)
             {
-                Objects.Delete(probe);
+                Objects.Delete(name);
             }
+
+            return true;
         }
         catch (IOException)
         {
-            // That policy also refuses to delete a young object. A later probe deletes it.
+            return false;
         }
     }
 
-    internal BaseManifest ReadManifest(BaseName name) => Decode(name.ManifestName, Read(name.ManifestName), BaseManifest.Read);
+    internal T Read<T>(string name, Func<BinaryReader, T> read) => Decode(name, Read(name), read);
+
+    internal BaseManifest ReadManifest(BaseName name) => Read(name.ManifestName, BaseManifest.Read);
 
     internal LogSegment ReadSegment(LogSegmentName name) => DecodeSegment(name, Read($"{name}"));
 

@@ -78,6 +78,20 @@ public sealed record PointInTime
             : $"It ends at {found.Last}."));
     }
 
+    /// <summary>Like <see cref="FindIn"/>, for a reader that cannot ask the cluster what it has written since.</summary>
+    /// <exception cref="ArchiveException">Also if the backup has fallen silent before this time.</exception>
+    public ArchiveSpan FindVouchedIn(ArchiveStore archive, IReadOnlyList<ArchiveSpan> timeline)
+    {
+        var span = FindIn(timeline);
+        return IsAfter(span.Last) && span.VouchedEnd(Heartbeat.Read(archive, span)) is var end && IsAfter(end)
+            ? throw new ArchiveException(
+                $"The backup cannot vouch for {this}: it is complete only until {end}. For that moment, give --at {end.TimeText}. If the "
+                + "backup is running, it has this time within a minute.")
+            : span;
+
+        bool IsAfter(ArchivePoint point) => Time?.ToUnixTimeMilliseconds() > point.TimeMs + ClockRun.ToleranceMs;
+    }
+
     private static string DescribeStart(ArchiveSpan span) =>
         span.IsAfterOtherKey
             ? " Earlier moments have another key: add it to --backup-key-file as a further line. If they have none, leave out that flag."

@@ -54,6 +54,7 @@ internal sealed class ArchiveRetention(ArchiveStore archive, OpenChain chain, Ti
         var claims = archive.ListClaims(WriterClaim.FolderOf(_current.Cluster, _current.History));
         var claimedIndex = Math.Min(ownIndex, claims.Find(other => other.Writer == manifest?.Writer).Latest.Index);
         Delete(claims.Where(other => !other.IsVoid && other.Latest.Index < claimedIndex).Select(static other => $"{other}"));
+        Delete(Heartbeat.ListReplaced(archive, _current, oldestMs));
 
         bool IsExpired(LogSegmentName name) => name.Chain == oldest.Chain
             ? name.Last < firstIndex

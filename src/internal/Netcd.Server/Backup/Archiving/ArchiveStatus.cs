@@ -1,3 +1,5 @@
+using Netcd.Server.Backup.Archive;
+
 namespace Netcd.Server.Backup.Archiving;
 
 /// <summary>How far the continuous backup is, as one member knows it. Only the writer knows the times.</summary>
@@ -26,6 +28,12 @@ public sealed record ArchiveStatus(bool IsWriter, DateTimeOffset? LastWrite, Dat
 
     /// <summary>The timelines with writes that the cluster lacks, until a person dismisses them.</summary>
     public IReadOnlyList<string> LeftBehind { get; init; } = [];
+
+    /// <summary>Why the last base, or an agent's last snapshot, has failed; null if it has not.</summary>
+    public string? SnapshotFailure { get; init; }
+
+    /// <summary>The newest of each kind; null until the writer has read them.</summary>
+    public IReadOnlyList<Verification>? Verifications { get; init; }
 
     /// <summary>Whether this member has stopped, and waits until its claim lets it upload the last writes.</summary>
     internal bool AwaitsTrial { get; init; }

@@ -45,6 +45,7 @@ internal sealed class Archiver(
 
     private readonly Deadline _log = new(time);
     private readonly Deadline _bugLog = new(time);
+    private readonly HeartbeatWriter _heartbeats = new(archive, threads, time);
     private Task _running = Task.CompletedTask;
     private Search? _search;
     private Session? _session;
@@ -306,6 +307,14 @@ internal sealed class Archiver(
             Enter(new Search(time));
         }
 
+        if (mayDecide && canGoOn && session.Chain.Base is not null && _heartbeats.IsDue && tail.Clock.CompleteUntilMs is { } readMs
+            && archive.NowMs - readMs < ClockRun.ToleranceMs)
+        {
+            var untilMs = tail.FindFirstAfter(headIndex) is null ? readMs : session.Chain.Head.Last.TimeMs;
+            await _heartbeats.StoreAsync(
+                new Heartbeat(session.Chain.Name, headIndex, untilMs) { Failure = session.Upkeep.BaseFailure ?? "" });
+        }
+
         if (tail.ReadSegmentAfter(headIndex) is not [_, ..] entries || !(isLast || session.Upload.IsDue || tail.FillsSegment(entries)))
         {
             return false;
@@ -369,6 +378,8 @@ internal sealed class Archiver(
         // A former writer may have finished a newer chain.
         var newest = await finder.FindNewestAsync(claim.History);
         session.BaseCheck.Set(BaseCheckInterval);
+        var verifications = await threads.CallAsync(() => Verification.Read(archive, name.Chain.TimelineId));
+        _status = _status with { Verifications = verifications };
         if (newest is not { } found || found.StartMs < name.Chain.StartMs)
         {
             Report(new ArchiveException($"its base {name.ManifestName} was deleted."));
@@ -409,6 +420,7 @@ internal sealed class Archiver(
         {
             State = State,
             ClearBases = _session?.Upkeep.ClearBases ?? 0,
+            SnapshotFailure = _session?.Upkeep.BaseFailure,
             IsUnreachable = State == ArchiverState.Following && watch.IsUnreachable,
             Writer = timeline.IsConfirmed ? _session?.Writer.Claim.Writer ?? 0 : 0,
             SavedIndex = timeline.IsConfirmed && State == ArchiverState.Appending ? _savedIndex : 0,

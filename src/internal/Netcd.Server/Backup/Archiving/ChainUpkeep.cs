@@ -51,6 +51,9 @@ internal sealed class ChainUpkeep : IDisposable
     /// <summary>Whether the last job has failed.</summary>
     public bool HasFailed { get; private set; }
 
+    /// <summary>Why the last base has failed; null if it has not.</summary>
+    public string? BaseFailure { get; private set; }
+
     /// <summary>Whether it runs a job that is of use even if the chain ends here: a first base, or a deletion.</summary>
     public bool IsNeeded => _chore is not null || (_base is not null && Chain.Base is null);
 
@@ -101,6 +104,7 @@ internal sealed class ChainUpkeep : IDisposable
         _base = null;
         _chore = null;
         HasFailed = !job.IsCompletedSuccessfully;
+        BaseFailure = saving is null ? BaseFailure : saving.Exception?.GetBaseException().Message;
         if (HasFailed)
         {
             _retry.Set(_options.UploadInterval * (Chain.Base is null ? 1 : LaterBaseRetryFactor));

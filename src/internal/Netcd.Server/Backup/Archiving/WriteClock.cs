@@ -25,6 +25,11 @@ internal sealed class WriteClock(RaftNode node, TimeProvider time, uint firstId)
     private long _lastMs = time.GetUtcNow().ToUnixTimeMilliseconds();
     private long _currentAt = Never;
 
+    /// <summary>The Unix time before which the member has applied all that was committed; null if it knows of none. Any thread.</summary>
+    public long? CompleteUntilMs => Volatile.Read(ref _currentAt) is not Never and var at
+        ? (time.GetUtcNow() - time.GetElapsedTime(at)).ToUnixTimeMilliseconds()
+        : null;
+
     /// <summary>Times an entry that was just applied. Driver thread only.</summary>
     public (long EarliestMs, long LatestMs, uint Clock) Read(Entry entry)
     {

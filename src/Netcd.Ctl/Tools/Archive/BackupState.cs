@@ -1,0 +1,90 @@
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Diagnosis;
+using Netcd.Server.Backup.Archive;
+
+namespace Netcd.Ctl.Tools.Archive;
+
+/// <summary>What the object store alone says of a timeline. <c>archive status</c> and <c>doctor</c> judge it.</summary>
+/// <param name="Spans">The timeline, oldest first.</param>
+/// <param name="Heartbeat">The writer's last.</param>
+/// <param name="Verification">The one that decides.</param>
+/// <param name="LeftBehind">The timelines with writes that this one lacks.</param>
+/// <param name="Now">The reader's time.</param>
+internal sealed record BackupState(
+    IReadOnlyList<ArchiveSpan> Spans, Heartbeat? Heartbeat, Verification? Verification, IReadOnlyList<string> LeftBehind,
+    DateTimeOffset Now)
+{
+    /// <summary>One heartbeat may be late.</summary>
+    private static readonly TimeSpan SilenceMax = 2 * Heartbeat.Interval;
+
+    public ChainName Chain => Spans[^1].Chain;
+
+    /// <summary>The last point, with the time until which the backup is known to be complete.</summary>
+    public ArchivePoint End => Spans[^1].VouchedEnd(Heartbeat);
+
+    public IEnumerable<(ArchivePoint From, ArchivePoint To)> Gaps => Spans.Zip(Spans.Skip(1), static (one, next) => (one.Last, next.First));
+
+    /// <summary>When the users and roles were last known to be the cluster's; null if the agent has not said.</summary>
+    public DateTimeOffset? UsersTime => !Spans[^1].IsByAgent ? End.Time
+        : Heartbeat is { UsersMs: > 0 and var ms } ? DateTimeOffset.FromUnixTimeMilliseconds(ms)
+        : null;
+
+    public bool IsCurrent => Now - End.Time <= SilenceMax && Spans[^1].Damage is null;
+
+    public bool IsVerified => Verification is { HasFailed: false } last && Now - last.Time <= Verification.AgeMax;
+
+    /// <summary>Reads the timeline that <c>--history</c> names, or else the one that was written last.</summary>
+    public static BackupState Read(ArchiveSession session, DateTimeOffset now)
+    {
+        var (spans, heartbeat) = session.ReadCandidates()
+            .Select(spans => (Spans: spans, Heartbeat: Heartbeat.Read(session.Store, spans[^1])))
+            .MaxBy(static one => one.Spans[^1].VouchedEnd(one.Heartbeat).TimeMs);
+        var timeline = spans[0].Chain.TimelineId;
+        return new BackupState(
+            spans, heartbeat, Verification.Decisive(Verification.Read(session.Store, timeline)),
+            new LeftTimelines(session.Store).ListNoted(timeline), now);
+    }
+
+    public string AgeOf(DateTimeOffset time) => $"{Durations.Describe(Now - time)} ago";
+
+    public IEnumerable<Finding> FindFaults()
+    {
+        if (Spans[^1].Damage is { } damage)
+        {
+            yield return Fault($"The backup's end is damaged: {damage}", "Check the object store.", Alert.NetcdBackupUnverified);
+        }
+        else if (!IsCurrent)
+        {
+            yield return Fault(
+                $"The backup is not current: it is complete only until {AgeOf(End.Time)}",
+                "Check that its agent or its cluster runs. The writer's log has the cause.", Alert.NetcdBackupBehind);
+        }
+
+        if (Heartbeat is { Failure: not "" and var failure })
+        {
+            yield return Fault(
+                $"The last snapshot or base has failed: {failure}", "Check the writer's log.", Alert.NetcdBackupSnapshotFailed);
+        }
+
+        if (!IsVerified)
+        {
+            yield return Fault(
+                Verification is not { } last ? "The backup was never verified"
+                    : last.HasFailed ? $"The last verification has failed: {last.Fault}"
+                    : $"The last verification was {AgeOf(last.Time)}",
+                Spans[^1].IsByAgent ? "Check the agent's log, or run \"netcdctl archive verify\"."
+                    : "Run \"netcdctl archive verify\" every day.",
+                Alert.NetcdBackupUnverified);
+        }
+
+        foreach (var history in LeftBehind)
+        {
+            yield return Fault(
+                $"History {history} has ended, and history {Chain.TimelineId} may lack its writes",
+                "Check that this is the right cluster.", Alert.NetcdHistoryLeftBehind);
+        }
+    }
+
+    private static Finding Fault(string text, string advice, Alert alert) =>
+        new(FindingLevel.Fault, SingleLine.Escape(text.TrimEnd('.')), advice, alert);
+}

@@ -1,0 +1,91 @@
+using System.Text.Json;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Diagnosis;
+using Netcd.Ctl.Tools.Recovery;
+using Netcd.Ctl.V3.Printing;
+using Netcd.Server.Backup.Archive;
+
+namespace Netcd.Ctl.Tools.Archive;
+
+/// <summary><c>archive status</c>: whether the backup is current and verified. It needs no cluster.</summary>
+internal static class StatusCommand
+{
+    public static Task<int> RunAsync(Invocation call) => ArchiveSession.RunAsync(call, session =>
+    {
+        var state = BackupState.Read(session, call.Clock.GetUtcNow());
+        var (bytes, faults) = (session.Store.MeasureBytes(state.Chain), state.FindFaults().ToList());
+        ResultPrinter.Print(call, string.Join('\n', Describe(state, bytes, faults)), json => Write(json, state, bytes, faults));
+        return Task.FromResult(faults is [] ? ExitCode.Success : ExitCode.ClusterNotHealthy);
+    });
+
+    /// <summary>The same for <c>doctor</c>, for which a backup that cannot be read is one more finding.</summary>
+    public static async Task<IEnumerable<Finding>> DiagnoseAsync(Invocation call)
+    {
+        List<Finding> findings = [];
+        try
+        {
+            await ArchiveSession.RunAsync(call, session =>
+            {
+                var state = BackupState.Read(session, call.Clock.GetUtcNow());
+                findings.AddRange(state.FindFaults().DefaultIfEmpty(new Finding(
+                    FindingLevel.Good, $"The backup of cluster {state.Chain.Cluster:x} at --backup-url is current and verified")));
+                return Task.FromResult(ExitCode.Success);
+            });
+        }
+        catch (CommandException problem)
+        {
+            var reason = problem.Message.Replace("Error:  ", "", StringComparison.Ordinal).TrimEnd('.');
+            findings.Add(new Finding(FindingLevel.Fault, $"The backup cannot be read: {reason}"));
+        }
+
+        return findings;
+    }
+
+    private static IEnumerable<string> Describe(BackupState state, long bytes, List<Finding> faults) =>
+    [
+        $"cluster:   {state.Chain.Cluster:x}, history {state.Chain.TimelineId}",
+        $"restores:  from {state.Spans[0].First} to {state.End}, {state.AgeOf(state.End.Time)}",
+        .. state.Gaps.Select(static gap => $"gap:       from {gap.From} to {gap.To}").DefaultIfEmpty("gaps:      none"),
+        $"users:     {(state.UsersTime is { } time ? $"as of {state.AgeOf(time)}" : "of unknown age")}",
+        $"size:      {V3Output.Size(bytes)}",
+        "verified:  " + (state.Verification is not { } last ? "never"
+            : $"{(last.HasFailed ? "failed " : "")}{state.AgeOf(last.Time)}, in {Durations.Describe(last.Duration)}, "
+                + (last.IsByAgent ? "by the agent against etcd" : "by archive verify")),
+        .. faults.Select(static fault => $"FAULT: {fault.Text}. {fault.Advice} See {fault.Runbook}.")
+            .DefaultIfEmpty("The backup is current and verified."),
+    ];
+
+    private static void Write(Utf8JsonWriter json, BackupState state, long bytes, List<Finding> faults)
+    {
+        json.WriteString("cluster", $"{state.Chain.Cluster:x}");
+        json.WriteString("history", state.Chain.TimelineId);
+        json.WriteBoolean("isCurrent", state.IsCurrent);
+        json.WriteBoolean("isVerified", state.IsVerified);
+        ArchiveCommands.WritePeriod(json, state.Spans[0].First, state.End);
+        json.WriteStartArray("gaps");
+        foreach (var (from, to) in state.Gaps)
+        {
+            json.WriteStartObject();
+            ArchiveCommands.WritePeriod(json, from, to);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+        json.WriteString("usersTime", state.UsersTime is { } time ? TextOf(time) : null);
+        json.WriteNumber("bytes", bytes);
+        if (state.Verification is { } last)
+        {
+            json.WriteStartObject("verification");
+            json.WriteString("time", TextOf(last.Time));
+            json.WriteNumber("seconds", last.Duration.TotalSeconds);
+            json.WriteBoolean("isByAgent", last.IsByAgent);
+            json.WriteString("fault", last.Fault);
+            json.WriteEndObject();
+        }
+
+        json.WriteTexts("faults", faults.Select(static fault => fault.Text));
+
+        static string TextOf(DateTimeOffset time) => new ArchivePoint { TimeMs = time.ToUnixTimeMilliseconds() }.TimeText;
+    }
+}

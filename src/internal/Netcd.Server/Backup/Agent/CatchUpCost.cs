@@ -1,0 +1,83 @@
+namespace Netcd.Server.Backup.Agent;
+
+/// <summary>Finds out whether a watch from an old revision could harm etcd.</summary>
+/// <remarks>
+/// For such a watch, etcd copies all later values into its memory at once, under the lock that writes need. No call reports their size. So
+/// this walks back from the newest revision with short watches. Each goes as far as the rest of the limit allows for the largest requests.
+/// </remarks>
+internal static class CatchUpCost
+{
+    /// <summary>etcd needs about three times as much for it, with the revisions that the watch repeats.</summary>
+    public const long BytesMax = 12 * 1024 * 1024;
+
+    /// <summary>etcd's default for <c>--max-request-bytes</c>.</summary>
+    private const long RevisionBytesMax = 1536 * 1024;
+
+    /// <summary>Each takes a tenth of a second. Beyond that, a snapshot is as quick.</summary>
+    private const int StepsMax = 64;
+
+    private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Returns whether etcd's revisions after <paramref name="known"/> are within the limit.</summary>
+    public static async Task<bool> IsLowAsync(IEtcdConnection etcd, long known, AgentContext agent, CancellationToken cancellationToken)
+    {
+        var newest = (await etcd.ReadAsync(cancellationToken)).Revision;
+        if (newest - known > agent.Options.WatchedRevisionsMax)
+        {
+            return false;
+        }
+
+        if ((await etcd.ReadStatusAsync(cancellationToken)).UsedBytes <= BytesMax)
+        {
+            return true;
+        }
+
+        var (measuredAfter, bytes) = (newest, 0L);
+        for (var steps = StepsMax; ; steps--)
+        {
+            var stride = (BytesMax - bytes) / RevisionBytesMax;
+            if (measuredAfter - stride <= known && bytes <= BytesMax)
+            {
+                return true;
+            }
+
+            if (measuredAfter - (stride * steps) > known || stride <= 0)
+            {
+                return false;
+            }
+
+            measuredAfter -= stride;
+            bytes = await MeasureAsync(etcd, measuredAfter, newest, agent.Time, cancellationToken) ?? BytesMax + 1;
+        }
+    }
+
+    /// <summary>Returns the size of the revisions after one, at least up to another; null if a watch does not supply them.</summary>
+    private static async Task<long?> MeasureAsync(
+        IEtcdConnection etcd, long after, long last, TimeProvider time, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(StepTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        var bytes = 0L;
+        try
+        {
+            await foreach (var encoded in etcd.WatchAsync(after + 1, either.Token))
+            {
+                bytes += encoded.Length;
+                switch (WatchMessage.Decode(encoded))
+                {
+                    case { CancelReason: not null }:
+                        return null;
+                    case { Events: [.., var newest] } when newest.Fields.ModRevision >= last:
+                        return bytes;
+                }
+            }
+        }
+        catch (Exception failure) when (failure is EtcdException { NeedsSnapshot: true }
+            || (failure is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        {
+            // A revision is too large for a message, or an older etcd has dropped the deletions of the one that it has compacted.
+        }
+
+        return null;
+    }
+}

@@ -48,12 +48,6 @@ public sealed class BackupAlertTests(ITestOutputHelper output) : AlertDrill(outp
         await site.EtcdctlAsync("compaction", "3");
         site.Start("--snapshot-interval=5s");
         await site.CatchUpAsync();
-        for (var i = 0; i < 300; i++) // With fewer to repeat, the next connection would take the difference for a restore.
-        {
-            await etcd.Members[0].PutV3Async("newer", "value");
-        }
-
-        await site.CatchUpAsync();
         (AgentPort, Variables["AGENT"]) = (site.Port, $"http://127.0.0.1:{site.Port}");
         await StartAsync();
 
@@ -65,6 +59,47 @@ public sealed class BackupAlertTests(ITestOutputHelper output) : AlertDrill(outp
         await ConfirmAsync("differences_total 1", Members[2].Options.ClientUrl);
         await FixAsync(site.CatchUpAsync);
         await site.AssertRestoresAsync(await site.MarkAsync());
+    }
+
+    /// <summary>The agent's disk has room for the writes, and none for a snapshot.</summary>
+    [Fact]
+    public async Task NetcdBackupSnapshotFailed()
+    {
+        await using var etcd = await ProcessCluster.StartAsync(Backup.AgentSite.Etcds(TestServers.Etcd, members: 1));
+        using var disk = new MountedDisk(megabytes: 400);
+        using var site = new Backup.AgentSite(etcd) { DataDir = disk.Child("agent") };
+        site.Start("--snapshot-interval=5s");
+        await site.CatchUpAsync();
+        (AgentPort, Variables["BACKUP"]) = (site.Port, site.Backup);
+        await StartAsync();
+
+        var sparePath = disk.Child("spare");
+        await File.WriteAllBytesAsync(sparePath, new byte[new DriveInfo(site.DataDir).AvailableFreeSpace - (290L << 20)]);
+        for (var puts = 0; puts < 20; puts++)
+        {
+            await etcd.Members[0].PutV3Async("large", new string('x', 1_000_000));
+        }
+
+        await site.UntilAsync("the status shows it", async () =>
+            await Record.ExceptionAsync(() => site.NetcdctlAsync("archive", "status")) is { } red && red.Message.Contains("MiB free"));
+        await ConfirmAsync("snapshot or base has failed: .* MiB free");
+        await FixAsync(() => File.Delete(sparePath));
+    }
+
+    [Fact]
+    public async Task NetcdBackupUnverified()
+    {
+        var backup = Variables["BACKUP"] = $"{Cluster.Folder}/backup";
+        await StartAsync([SharedBackup]);
+        await Cluster.MoveLeaderAsync(Member);
+        await Member.WaitForMetricAsync("netcd_backup_last_write_age_seconds");
+        var part = Directory.GetFiles($"{backup}/parts", "*", SearchOption.AllDirectories)[0];
+        var intact = await File.ReadAllBytesAsync(part);
+        await File.WriteAllBytesAsync(part, intact[1..]);
+        await RunAsync("netcdctl archive verify --backup-url \"$BACKUP\"", mustSucceed: false);
+
+        await ConfirmAsync("last verification has failed");
+        await FixAsync(() => File.WriteAllBytesAsync(part, intact), () => RunAsync("netcdctl archive verify --backup-url \"$BACKUP\""));
     }
 
     /// <summary>The only member that has the key is down.</summary>

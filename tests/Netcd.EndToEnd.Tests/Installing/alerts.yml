@@ -43,6 +43,9 @@ tests:
   - {series: 'netcd_certificate_expiry_timestamp_seconds{file="a.pem"}', values: '9000000x30'}
   - {series: 'netcd_backup_is_unreachable', values: '0x30'}
   - {series: 'netcd_backup_is_apart', values: '0x30'}
+  - {series: 'netcd_backup_snapshot_failed', values: '0x30'}
+  - {series: 'netcd_backup_verification_failed', values: '0x30'}
+  - {series: 'netcd_backup_verification_timestamp_seconds', values: '0x30'}
   - {series: 'netcd_backup_histories_left_behind', values: '0x30'}
   - {series: 'netcd_backup_gaps_total{instance="old"}', values: '1x30'}
   - {series: 'process_start_time_seconds{instance="old"}', values: '-7200x30'}
@@ -96,6 +99,8 @@ tests:
   - {series: 'netcd_mvcc_leases', values: '200000x30'}
   - {series: 'netcd_backup_is_unreachable', values: '1x30'}
   - {series: 'netcd_backup_is_apart', values: '1x30'}
+  - {series: 'netcd_backup_snapshot_failed', values: '1x30'}
+  - {series: 'netcd_backup_verification_failed', values: '1x30'}
   - {series: 'netcd_backup_histories_left_behind', values: '1x30'}
   - {series: 'netcd_backup_gaps_total', values: '0 1x30'}
   - {series: 'netcd_backup_differences_total', values: '0 1x30'}
@@ -116,7 +121,9 @@ tests:
     - {labels: '{alertname="NetcdHistoryLeftBehind"}', value: 1}
     - {labels: '{alertname="NetcdBackupDiffers"}', value: 1}
     - {labels: '{alertname="NetcdBackupGap"}', value: 1}
+    - {labels: '{alertname="NetcdBackupSnapshotFailed"}', value: 1}
     - {labels: '{alertname="NetcdBackupUnreachable"}', value: 1}
+    - {labels: '{alertname="NetcdBackupUnverified"}', value: 1}
     - {labels: '{alertname="NetcdCertificateExpires"}', value: 1}
     - {labels: '{alertname="NetcdCertificateExpiresSoon"}', value: 1}
     - {labels: '{alertname="NetcdDiskAlmostFull"}', value: 1}

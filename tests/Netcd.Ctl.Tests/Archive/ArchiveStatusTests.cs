@@ -1,0 +1,62 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Netcd.TestKit.Processes;
+
+namespace Netcd.Ctl.Tests.Archive;
+
+/// <summary>What the backup of a real member says of itself, and what a restore makes of that.</summary>
+[Trait("Tier", "Integration")]
+public sealed class ArchiveStatusTests : ContinuousBackupTest
+{
+    [Fact]
+    public async Task The_status_is_good_only_after_a_verification_that_has_found_nothing()
+    {
+        Backup = ["--backup-url", Folder.Child("backup")];
+        using var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("member") });
+        await WaitForAsync("1 base");
+        await AssertFaultAsync("The backup was never verified");
+
+        await SucceedAsync("archive", "verify");
+
+        Assert.EndsWith("by archive verify\nThe backup is current and verified.\n", await SucceedAsync("archive", "status"));
+        Assert.True((long?)JsonNode.Parse(await SucceedAsync("archive", "status", "-w", "json"))?["bytes"] > 0);
+        Assert.Contains("is current and verified", (await RunAsync("--endpoints", member.Url, "doctor")).Output, StringComparison.Ordinal);
+
+        await File.WriteAllTextAsync(Directory.GetFiles(Folder.Child("backup/parts"), "*", SearchOption.AllDirectories)[0], "damaged");
+        Assert.Equal(5, (await RunAsync("archive", "verify")).ExitCode);
+        await AssertFaultAsync("The last verification has failed");
+
+        async Task AssertFaultAsync(string text)
+        {
+            foreach (var result in new[] { await RunAsync("archive", "status"), await RunAsync("--endpoints", member.Url, "doctor") })
+            {
+                Assert.True(result.ExitCode == 5 && result.Output.Contains(text, StringComparison.Ordinal), result.ToString());
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_restore_refuses_a_time_after_the_end_and_the_cluster_of_a_chosen_point_misses_no_later_write()
+    {
+        Backup = ["--backup-url", Folder.Child("backup")];
+        using (var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("member") }))
+        {
+            await WaitForAsync("1 base");
+            await member.PutAsync("key", "right");
+            await member.PutAsync("key", "mistake");
+            await WaitForAsync("(revision 3,");
+        }
+
+        var later = DateTimeOffset.UtcNow.AddSeconds(30).ToString("u", CultureInfo.InvariantCulture);
+        var refusal = await RunAsync("restore", "--at", later, "--output-file", Folder.Child("late.db"));
+        Assert.Equal(1, refusal.ExitCode);
+        var named = refusal.Errors.Split("give --at ")[1].Split(". ")[0];
+        Assert.Contains("(revision 3,", await SucceedAsync("restore", "--at", named, "--output-file", Folder.Child("named.db")));
+        Assert.Matches(@"It was current \d+ s ago", await SucceedAsync("restore", "--output-file", Folder.Child("latest.db")));
+
+        await SucceedAsync("restore", "--revision", "2", "--output-dir", Folder.Child("new"));
+        using var restored = await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("new/default") });
+        await WaitForAsync("(revision 1000000003,");
+        Assert.False(Directory.Exists(Folder.Child("backup/left")));
+    }
+}

@@ -34,6 +34,15 @@ internal static class ClusterApi
             return EtcdApi.V3; // It accepts more forms of endpoints, and otherwise reports the same mistake.
         }
 
+        // This spares a container's health check the read of v2's keys, which the guard of v3's users would count each time.
+        var isOnKeysOrUsers = subject is CommandSubject.KeysOrUsers or CommandSubject.BackupKeys;
+        if (!isOnKeysOrUsers && await AskV3Async(cluster, looksForUse: false) is (Use.Used or Use.NeedsLogin) and var v3)
+        {
+            var onlyV2CanRun = v3 == Use.NeedsLogin && !HasLogin(call)
+                && (subject == CommandSubject.Health || await OrFalseAsync(ListsV2MembersAsync(cluster)));
+            return onlyV2CanRun ? EtcdApi.V2 : EtcdApi.V3;
+        }
+
         Use v2;
         try
         {
@@ -48,7 +57,6 @@ internal static class ClusterApi
                 : EtcdApi.V3;
         }
 
-        var isOnKeysOrUsers = subject is CommandSubject.KeysOrUsers or CommandSubject.BackupKeys;
         if (v2 == Use.NotServed && subject != CommandSubject.Health)
         {
             return EtcdApi.V3;
@@ -60,7 +68,6 @@ internal static class ClusterApi
                 ExitCode.BadArguments,
                 "Error:  the cluster has keys or users in both APIs, so it is unclear which are meant. "
                     + "Set ETCDCTL_API to 2 or 3, or give --api."),
-            (_, Use.NeedsLogin) when !isOnKeysOrUsers && !HasLogin(call) => EtcdApi.V2, // Such as a container's health check.
             (_, Use.NotServed) or (Use.Used, Use.Empty) => EtcdApi.V2,
             _ => EtcdApi.V3,
         };
@@ -68,6 +75,8 @@ internal static class ClusterApi
 
     private static bool HasLogin(Invocation call) =>
         call.Global.IsGiven("username") || LoginVariables.Any(name => call.Variable(name).Length > 0);
+
+    private static async Task<bool> ListsV2MembersAsync(V2Session cluster) => (await cluster.Client.Members.ListAsync()).Count > 0;
 
     private static V2Session? TryOpen(Invocation call)
     {
@@ -119,7 +128,7 @@ internal static class ClusterApi
         || (problem is ClusterUnavailableException unavailable && unavailable.Failures.Any(static failure =>
             failure.Exception is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }));
 
-    /// <param name="cluster">Its endpoints begin with one that has responded.</param>
+    /// <param name="cluster">After a v2 request, its endpoints begin with one that has responded.</param>
     /// <param name="looksForUse">If not, it only asks whether v3 is served, since counting a large store takes time.</param>
     private static async Task<Use> AskV3Async(V2Session cluster, bool looksForUse)
     {

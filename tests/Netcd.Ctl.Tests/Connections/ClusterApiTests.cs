@@ -71,6 +71,18 @@ public sealed class ClusterApiTests : IDisposable
     }
 
     [Fact]
+    public async Task Without_a_login_the_members_and_their_health_come_from_v2_and_alarm_no_guard()
+    {
+        await StartAsync("netcd");
+        await SucceedAsync("user add root:p --api 3", "auth enable --api 3");
+
+        Assert.Contains(" peerURLs=", await SucceedAsync("endpoint health", "member list"), StringComparison.Ordinal);
+
+        await _server!.StopAsync();
+        Assert.DoesNotContain("auth_bypass", _server.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_member_without_v3_gets_v2_although_it_is_empty()
     {
         await StartAsync("netcd", "--enable-v3=false");

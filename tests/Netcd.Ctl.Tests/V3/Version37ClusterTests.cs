@@ -123,7 +123,7 @@ public sealed class Version37ClusterTests : IDisposable
         using var of36 = new EtcdPackage(typeof(Version37ClusterTests).Assembly, "3.6");
         using var of37 = new EtcdPackage(typeof(Version37ClusterTests).Assembly, "3.7");
         using var server = await ServerProcess.StartAsync(Program, OptionsOf("data"));
-        var id = (await RunAsync(server, "member list")).Split(':')[0];
+        var id = (await RunAsync(server, "member list")).Split(',')[0];
         var snapshot = Path.Combine(server.Options.DataDir, "saved.db");
         (EtcdPackage Package, string Line, string Pattern)[] cases =
         [
@@ -183,7 +183,7 @@ public sealed class Version37ClusterTests : IDisposable
         await RunAsync(server, $"member add n2 --learner --peer-urls=http://127.0.0.1:{FreePorts.Take()}");
 
         Assert.Matches($"v2 writes are refused.*{Refusal}", await RunAsync(server, "doctor"));
-        Assert.EndsWith("is healthy\n", await RunAsync(server, "endpoint health"), StringComparison.Ordinal);
+        Assert.EndsWith("is healthy\n", await RunAsync(server, "endpoint health --api 2"), StringComparison.Ordinal);
         foreach (var write in (string[][])[["set", "/a", "b"], ["role", "add", "r", "--api", "2"]])
         {
             var refused = await Netcdctl.RunAtAsync(server.Options.ClientUrl, write);

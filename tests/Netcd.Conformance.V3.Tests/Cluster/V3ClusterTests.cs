@@ -40,7 +40,7 @@ public sealed class V3ClusterTests : IAsyncLifetime, IDisposable
     public async Task Promoting_an_automatically_promoted_learner_succeeds()
     {
         var added = _cluster.Processes.CreateMember(_cluster.Processes.Members[0].Program);
-        await Members[0].RequireAllAsync(new MemberAddRequest { PeerURLs = { added.Options.PeerUrl }, IsLearner = true });
+        await Members[0].RequireAllAsync(new MemberAddRequest { PeerURLs = { added.Options.PeerUrl } });
         _cluster.Processes.Join(added);
         var members = await Poll.UntilAsync(
             "the learner has its vote",

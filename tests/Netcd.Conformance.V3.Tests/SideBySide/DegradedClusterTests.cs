@@ -21,6 +21,11 @@ public sealed class DegradedClusterTests() : EtcdComparisonTestBase("--strict-re
             await PingTooOftenAsync(server);
             await RaiseCorruptAlarmAsync(server);
             await AddTwoLearnersAsync(server);
+            if (server == Netcd)
+            {
+                AssertSuccess(await AddAsync(server, isLearner: false)); // netcd adds a voter only while another member is joining.
+            }
+
             await LoseLeaderAsync(server);
         }
     }

@@ -14,7 +14,8 @@ namespace Netcd.Conformance.V3.Tests.Users;
 /// <list type="bullet">
 /// <item>As in etcd 3.4, the gateway has its error body and status 412 for code 9, and a list of alarms has no header.</item>
 /// <item>A range that ends before its key needs the permission on that key. In etcd, it also depends on the shape of a search tree.</item>
-/// <item>A grant always lowers READWRITE. etcd replaces only the first permission of a start key.</item>
+/// <item>A grant always replaces the old permission. etcd replaces only the first permission of a start key.</item>
+/// <item>A password for a user without one is refused. etcd confirms it, and drops it.</item>
 /// <item>A user that is added with a hash alone has that password. In etcd, its password is empty.</item>
 /// </list>
 /// </remarks>
@@ -179,7 +180,7 @@ public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifeti
         var next = grant.Perm;
         if (role is AuthRoleGetResponse found && next.PermType != Permission.Types.Type.Readwrite
             && found.Perm.Where(old => old.Key == next.Key).Skip(1)
-                .Any(old => old.RangeEnd == next.RangeEnd && old.PermType == Permission.Types.Type.Readwrite))
+                .Any(old => old.RangeEnd == next.RangeEnd && old.PermType != next.PermType))
         {
             var revocation = new AuthRoleRevokePermissionRequest { Role = grant.Name, Key = next.Key, RangeEnd = next.RangeEnd };
             await _etcd.CallAsync(V3Transport.Grpc, user, revocation);

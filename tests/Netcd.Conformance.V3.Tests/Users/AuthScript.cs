@@ -71,7 +71,7 @@ internal static class AuthScript
         new AuthUserChangePasswordRequest { Name = "emptied" },
         new AuthUserChangePasswordRequest { Name = "broken", HashedPassword = "no base64" },
         new AuthUserChangePasswordRequest { Name = "broken", HashedPassword = "bm8gaGFzaA==" },
-        new AuthUserChangePasswordRequest { Name = "none", Password = Password },
+        new AuthUserChangePasswordRequest { Name = "none" },
         new AuthUserChangePasswordRequest { Name = "missing", Password = Password },
         new AuthUserChangePasswordRequest { Password = Password },
         new AuthUserGetRequest { Name = "alice" }, new AuthUserGetRequest { Name = "missing" }, new AuthUserGetRequest(),

@@ -22,7 +22,7 @@ public sealed class LastReleaseTests
             HasUsers = true,
             BackupUrl = "backup",
             SnapshotCount = 50,
-            ExtraFlags = ["--bcrypt-cost=4"],
+            ExtraFlags = ["--bcrypt-cost=4", "--enable-v2"], // The test reads v2 without a login.
             Configure = static member => member with { HeapMiB = 128, HeartbeatMs = 100, ElectionMs = 1000 },
         });
         await using var writer = new V3Writer(cluster, "app");

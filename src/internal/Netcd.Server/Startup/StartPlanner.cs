@@ -1,13 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Raft;
-using Netcd.Raft.Log;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Cluster;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
-using Netcd.Server.Scheduling;
 using Netcd.Transport.Inquiry;
 
 namespace Netcd.Server.Startup;

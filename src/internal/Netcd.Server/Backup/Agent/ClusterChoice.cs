@@ -1,5 +1,4 @@
 using Netcd.Server.Backup.Archive;
-using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Backup.Agent;
 

@@ -21,7 +21,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
     private readonly UsersWatch _users = new(agent, taker);
     private readonly SecondOpinion _opinion = new(agent);
     private readonly HeartbeatWriter _heartbeats = new(agent.Archive, agent.Threads, agent.Time);
-    private RevisionFeed? _feed;
+    private Task _feeding = Task.CompletedTask;
     private long _compactedRevision;
     private bool _needsSnapshot;
     private (long TimeMs, UsersVersion? Users)? _unsavedSnapshot;
@@ -53,7 +53,8 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         agent.Backlog.Clear();
         var missed = overlap is null && timeline.Appender is { Replica: var old } ? agent.Backlog.Begin(old.Revision) : null;
         var position = overlap - 1 ?? header.Revision;
-        await using var feed = _feed = new RevisionFeed(etcd, header, agent.Backlog.Begin(position), agent, cancellationToken);
+        await using var feed = new RevisionFeed(etcd, header, agent.Backlog.Begin(position), agent, cancellationToken);
+        _feeding = feed.Completion;
         try
         {
             if (overlap is not null || await JoinBySnapshotAsync(etcd, header.Revision, raft, missed, cancellationToken))
@@ -259,7 +260,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
     /// <summary>While the feed runs, it fills the backlog itself.</summary>
     private void OnSaveFailed()
     {
-        if (_feed is not { Completion.IsCompleted: false })
+        if (_feeding.IsCompleted)
         {
             recorder.Start();
         }

@@ -72,7 +72,7 @@ internal sealed class RequestChecks
         }
     }
 
-    /// <summary>A leader's own duties, such as compactions and expiries, and reads through the log have no place among the writes.</summary>
+    /// <summary>A leader's own duties, such as expiries, and reads through the log have no place among the writes.</summary>
     private static bool WritesKeys(Entry entry) => entry.Type == EntryType.Normal && DecodedEntry.Of(entry) is var (envelope, v2, _)
         && (v2?.Method is V2Method.Put or V2Method.Post or V2Method.Delete
             || envelope.Kind is EntryKind.Put or EntryKind.DeleteRange or EntryKind.Txn);

@@ -20,7 +20,6 @@ using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Http.Routing;
 using Netcd.Server;
-using Netcd.Server.Driver;
 
 namespace Netcd.Api;
 

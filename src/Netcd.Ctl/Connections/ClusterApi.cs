@@ -34,7 +34,7 @@ internal static class ClusterApi
             return EtcdApi.V3; // It accepts more forms of endpoints, and otherwise reports the same mistake.
         }
 
-        // This spares a container's health check the read of v2's keys, which the guard of v3's users would count each time.
+        // A container's health check need not read v2's keys.
         var isOnKeysOrUsers = subject is CommandSubject.KeysOrUsers or CommandSubject.BackupKeys;
         if (!isOnKeysOrUsers && await AskV3Async(cluster, looksForUse: false) is (Use.Used or Use.NeedsLogin) and var v3)
         {

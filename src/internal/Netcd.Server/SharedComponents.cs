@@ -10,6 +10,7 @@ using Netcd.Server.Counters;
 using Netcd.Server.Driver;
 using Netcd.Server.Entries;
 using Netcd.Server.Leadership;
+using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
 using Netcd.Server.Metrics;
 using Netcd.Server.Options;

@@ -74,7 +74,10 @@ public sealed class V3Components
             AsksForComputedHashes = options.CorruptionChecks.AsksForComputedHashes,
             ComparesAll = () => shared.Lockout.HasOtherKeys || states.HasClaims,
         };
-        OtherKeys = new OtherKeysGuard(shared, hashes, states);
+        OtherKeys = new OtherKeysGuard(
+            shared.Lockout, shared.Directory.Markers, shared.Membership, shared.Mixed.Prober, hashes, states, shared.Node,
+            shared.Successors, shared.Options.Guards, shared.Logger);
+        OtherKeys.Resume();
         Corruption = new CorruptionMonitor(
             options.CorruptionChecks,
             shared.Settings,

@@ -181,8 +181,8 @@ public abstract class RestoreAdviceTests(AdviceSetup setup) : IDisposable
 
         Read((await _cluster.RunAsync("n1", "downgrade enable 3.4")).Errors, "restore a snapshot into a new cluster, which is at 3.4");
         _cluster.Set("n1", "--dialect");
-        var flags = Read((await _cluster.RestoreAsync($"--snapshot {file}")).Errors, @"restore again with (.*)\.")[0];
-        await _cluster.RestoreAsync($"--snapshot {file} {flags}");
+        Read((await _cluster.RestoreAsync($"--snapshot {file} --bump-revision 0")).Errors, "restore again without --bump-revision 0");
+        await _cluster.RestoreAsync($"--snapshot {file}");
 
         await _cluster.AssertKeysAndUsersAsync("n1");
         await _cluster.UntilAsync("n1", "get key -w json", "\"revision\":2000000"); // The file was raised once already.

@@ -77,6 +77,7 @@ public sealed class ClusterApiTests : IDisposable
         await SucceedAsync("user add root:p --api 3", "auth enable --api 3");
 
         Assert.Contains(" peerURLs=", await SucceedAsync("endpoint health", "member list"), StringComparison.Ordinal);
+        await SucceedAsync("put key value --user root:p");
 
         await _server!.StopAsync();
         Assert.DoesNotContain("auth_bypass", _server.Log, StringComparison.Ordinal);

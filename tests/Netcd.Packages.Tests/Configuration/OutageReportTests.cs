@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Configuration;
-using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Extensions.Configuration;
 using Netcd.Testing;

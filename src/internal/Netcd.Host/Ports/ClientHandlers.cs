@@ -1,5 +1,5 @@
 using Netcd.Http;
-using Netcd.Server.Driver;
+using Netcd.Server.Lifecycle;
 
 namespace Netcd.Host.Ports;
 

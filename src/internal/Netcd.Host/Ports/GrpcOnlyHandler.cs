@@ -1,6 +1,6 @@
 using Netcd.Http;
 using Netcd.Http.Responses;
-using Netcd.Server.Driver;
+using Netcd.Server.Lifecycle;
 
 namespace Netcd.Host.Ports;
 

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Connections;
 using Netcd.Http.Accepting;
 using Netcd.Http.Tls;
-using Netcd.Server.Driver;
+using Netcd.Server.Lifecycle;
 
 namespace Netcd.Host.Ports;
 

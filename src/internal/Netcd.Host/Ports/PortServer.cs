@@ -7,7 +7,7 @@ using Netcd.Http.Accepting;
 using Netcd.Http.Bridging;
 using Netcd.Http.Tls;
 using Netcd.Server.Admission;
-using Netcd.Server.Driver;
+using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Leadership;
+using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 

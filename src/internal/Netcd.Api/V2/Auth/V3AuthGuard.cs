@@ -77,7 +77,7 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
 
         var decision = await v2.CheckKeyAsync(exchange, recursive);
         var isGuest = exchange.User is null;
-        return decision == AccessDecision.Granted && isGuest ? member.Guards.Report(Guard.AuthBypass, AccessDecision.V2Closed) : decision;
+        return decision == AccessDecision.Granted && isGuest ? Refuse(exchange, AccessDecision.V2Closed) : decision;
     }
 
     private async ValueTask<bool> TryCatchUpAsync(HttpExchange exchange) =>
@@ -114,7 +114,12 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
             entry.User = user;
         }
 
-        return user is not null && isAllowed(user) ? AccessDecision.Granted
-            : member.Guards.Report(Guard.AuthBypass, denial);
+        return user is not null && isAllowed(user) ? AccessDecision.Granted : Refuse(exchange, denial);
     }
+
+    /// <summary>A read of v2's root without a login is how netcdctl asks whether v2 is in use, so the guard does not count it.</summary>
+    private AccessDecision Refuse(HttpExchange exchange, AccessDecision denial) =>
+        exchange.Method == RequestMethod.Get && exchange.Path.SequenceEqual("/v2/keys/"u8) && exchange.Header("Authorization"u8).IsEmpty
+            ? denial
+            : member.Guards.Report(Guard.AuthBypass, denial);
 }

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Netcd.Server.Logging;
 
-namespace Netcd.Server.Driver;
+namespace Netcd.Server.Lifecycle;
 
 /// <summary>Says whether the member disconnects its clients. Guards set it on the driver thread, and any thread may read it.</summary>
 /// <remarks>An error would not do: Patroni and Go's client leave a member only when its connections fail.</remarks>

@@ -25,9 +25,9 @@ spec:
     - --backup-url=/mnt/netcd-backup
     - --backup-key-file=/etc/kubernetes/netcd-backup.key
     - --data-dir=/var/lib/netcd-backup-agent
-    - --listen-metrics-urls=http://127.0.0.1:2382
+    - --listen-metrics-urls=http://127.0.0.1:2482
     ports:
-    - {name: probe-port, containerPort: 2382, hostPort: 2382}
+    - {name: probe-port, containerPort: 2482, hostPort: 2482}
     # An agent that froze during a snapshot would keep a transaction of etcd open, so it is killed soon.
     livenessProbe:
       httpGet: {host: 127.0.0.1, port: probe-port, path: /livez}

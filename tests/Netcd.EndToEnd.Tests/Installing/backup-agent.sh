@@ -7,7 +7,7 @@ cd ~
 apt install /srv/etcd-*.deb /repository/artifacts/packages/netcd_*_amd64.deb
 systemctl start etcd
 main() { systemctl show --property MainPID --value "$1"; }
-healthy() { curl --silent --fail --max-time 2 --retry 90 --retry-delay 1 --retry-all-errors http://127.0.0.1:2382/health; }
+healthy() { curl --silent --fail --max-time 2 --retry 90 --retry-delay 1 --retry-all-errors http://127.0.0.1:2482/health; }
 etcd=$(main etcd)
 
 follow backup-agent.md 'Run it as a service'

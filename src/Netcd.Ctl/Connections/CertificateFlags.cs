@@ -28,10 +28,20 @@ internal static class CertificateFlags
         var (caFile, certificate, key) = FilesOf(call);
         if (caFile.Length > 0)
         {
-            SystemProcess.Current.SkipSystemTrustStore();
+            SkipUnneededSystemCas(call);
         }
 
         return Load(options, caFile, certificate, key);
+    }
+
+    /// <summary>Saves the time to load the system's CAs, unless an object store or the destination of make-mirror may need them.</summary>
+    public static void SkipUnneededSystemCas(Invocation call)
+    {
+        var hasBackup = call.Flags.Find("backup-url") is not null && call.Flags.Text("backup-url").Length > 0;
+        if (!hasBackup && call.Flags.Find("dest-cacert") is null)
+        {
+            SystemProcess.Current.SkipSystemTrustStore();
+        }
     }
 
     /// <summary>Returns the paths; each is empty if it is not given.</summary>

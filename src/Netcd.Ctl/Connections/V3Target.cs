@@ -1,7 +1,6 @@
 using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
-using Netcd.Platform;
 
 namespace Netcd.Ctl.Connections;
 
@@ -30,10 +29,9 @@ internal sealed record V3Target(IReadOnlyList<string> Endpoints, NetcdV3ClientOp
             V3Exit.Require(!flags.IsGiven(name) || flags.Text(name).Length > 0, $"empty string is passed to --{name} option");
         }
 
-        // The destination of make-mirror may need the system's CAs.
-        if (flags.IsGiven("cacert") && call.Flags.Find("dest-cacert") is null)
+        if (flags.IsGiven("cacert"))
         {
-            SystemProcess.Current.SkipSystemTrustStore();
+            CertificateFlags.SkipUnneededSystemCas(call);
         }
 
         var target = Of(call, endpoints, flags, prefix: "", requestTimeout);

@@ -9,7 +9,7 @@ using Amazon.SSOOIDC;
 namespace Netcd.S3;
 
 /// <summary>Creates the SDK's client at its first use: finding the region may need the network, and must not delay a start.</summary>
-/// <remarks>Thread-safe. An endpoint and keys come from the caller's variables. The SDK finds all else in the process's own.</remarks>
+/// <remarks>Thread-safe. <see cref="AwsSettings"/> has the caller's variables. The SDK finds all else in the process's own.</remarks>
 internal sealed class S3Clients : IDisposable
 {
     /// <summary>More than the SDK's default: a base makes hundreds of requests.</summary>
@@ -21,19 +21,19 @@ internal sealed class S3Clients : IDisposable
     private static readonly string[] PathStyleRefusals =
         ["SecondLevelDomainForbidden", "PathStyleDomainForbidden", "VirtualHostDomainRequired", "InvalidPathAccess"];
 
+    private static readonly Lock SdkGate = new();
+
     private readonly Lock _gate = new();
-    private readonly Func<string, string> _readVariable;
+    private readonly AwsSettings _settings;
     private readonly string? _endpoint;
+    private readonly string? _addressingStyle;
     private readonly S3Http _http;
     private readonly AmazonS3Client?[] _clients = new AmazonS3Client?[2]; // For path style, and for virtual-hosted style.
     private volatile bool _isVirtualHosted;
 
-    /// <summary>The SDK creates the clients for roles and SSO itself. They would wait for a stalled response on the thread pool.</summary>
-    static S3Clients() => AWSConfigs.HttpClientFactory = new S3Http();
-
-    public S3Clients(Func<string, string> readVariable)
+    public S3Clients(AwsSettings settings)
     {
-        _readVariable = readVariable;
+        _settings = settings;
         _endpoint = Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
         if (_endpoint is not null
             && !(Uri.TryCreate(_endpoint, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", UserInfo: "" }))
@@ -41,8 +41,10 @@ internal sealed class S3Clients : IDisposable
             throw new IOException("AWS_ENDPOINT_URL must be a URL such as https://host:9000, without a user.");
         }
 
-        _isVirtualHosted = Variable("AWS_S3_ADDRESSING_STYLE") == "virtual";
-        _http = new S3Http();
+        _addressingStyle = settings.ReadAddressingStyle();
+        _isVirtualHosted = _addressingStyle == "virtual";
+        _http = new S3Http(settings);
+        ConfigureSdk();
     }
 
     /// <summary>Makes a call, and changes to virtual-hosted style if the server asks for it.</summary>
@@ -67,6 +69,17 @@ internal sealed class S3Clients : IDisposable
         _http.Dispose();
     }
 
+    /// <summary>The SDK creates the clients for roles and SSO itself. They would wait for a stalled response on the thread pool.</summary>
+    private static void ConfigureSdk()
+    {
+        using var scope = SdkGate.EnterScope();
+        if (AWSConfigs.HttpClientFactory is null)
+        {
+            var process = new AwsSettings(static name => Environment.GetEnvironmentVariable(name) ?? "");
+            (AWSConfigs.HttpClientFactory, AWSConfigs.AWSRegion) = (new S3Http(process), process.Region);
+        }
+    }
+
     private AmazonS3Client Get(bool isVirtualHosted)
     {
         using var scope = _gate.EnterScope();
@@ -88,6 +101,7 @@ internal sealed class S3Clients : IDisposable
         var config = new AmazonS3Config
         {
             HttpClientFactory = _http,
+            ForcePathStyle = _addressingStyle == "path" && !isVirtualHosted,
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED, // Every object has its own.
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
         };
@@ -96,7 +110,7 @@ internal sealed class S3Clients : IDisposable
         {
             // Other servers seldom have a host name for each bucket.
             (config.ServiceURL, config.ForcePathStyle) = (endpoint, !isVirtualHosted);
-            config.AuthenticationRegion = Variable("AWS_REGION")
+            config.AuthenticationRegion = _settings.Region
                 ?? FallbackRegionFactory.GetRegionEndpoint(includeInstanceMetadata: false)?.SystemName ?? "us-east-1";
         }
 
@@ -105,5 +119,5 @@ internal sealed class S3Clients : IDisposable
             : new(id, secret, config);
     }
 
-    private string? Variable(string name) => _readVariable(name).Trim() is { Length: > 0 } value ? value : null;
+    private string? Variable(string name) => _settings.Variable(name);
 }

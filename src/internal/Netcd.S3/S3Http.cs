@@ -4,9 +4,9 @@ using Netcd.Disk.Objects;
 namespace Netcd.S3;
 
 /// <summary>Gives the SDK an HTTP client that ends stalled requests, and returns whole responses. Thread-safe.</summary>
-internal sealed class S3Http : HttpClientFactory, IDisposable
+internal sealed class S3Http(AwsSettings settings) : HttpClientFactory, IDisposable
 {
-    private readonly HttpClient _http = StallTimeoutHandler.CreateClient();
+    private readonly HttpClient _http = StallTimeoutHandler.CreateClient(settings.ReadAuthorities());
 
     public override HttpClient CreateHttpClient(IClientConfig clientConfig) => _http;
 

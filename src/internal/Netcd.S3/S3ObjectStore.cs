@@ -15,17 +15,29 @@ public sealed class S3ObjectStore : IObjectStore
     private readonly string _bucket;
     private readonly string _prefix;
     private readonly bool _includesDeleted;
+    private readonly ServerSideEncryptionMethod? _encryption;
+    private readonly string? _kmsKey;
     private readonly S3Clients _clients;
     private volatile bool _refusesConditions;
 
     /// <param name="url">The bucket and the prefix.</param>
     /// <param name="readVariable">Returns an environment variable; empty if it is not set.</param>
-    /// <exception cref="IOException">The endpoint is no URL.</exception>
+    /// <exception cref="IOException">A setting is invalid.</exception>
     public S3ObjectStore(BucketUrl url, Func<string, string> readVariable)
     {
         (_bucket, _prefix) = (url.Bucket, url.Prefix);
         _includesDeleted = url.IncludesDeleted;
-        _clients = new S3Clients(readVariable);
+        var settings = new AwsSettings(readVariable);
+        _kmsKey = settings.Variable("AWS_S3_SSE_KMS_KEY_ID");
+        _encryption = (settings.Variable("AWS_S3_SSE"), _kmsKey) switch
+        {
+            (null, null) => null,
+            ("AES256", null) => ServerSideEncryptionMethod.AES256,
+            ("aws:kms", _) => ServerSideEncryptionMethod.AWSKMS,
+            ("aws:kms:dsse", _) => ServerSideEncryptionMethod.AWSKMSDSSE,
+            _ => throw new IOException("AWS_S3_SSE must be aws:kms, aws:kms:dsse or, without AWS_S3_SSE_KMS_KEY_ID, AES256."),
+        };
+        _clients = new S3Clients(settings);
     }
 
     public bool TryCreate(string name, ReadOnlyMemory<byte> content) => Call("PUT", name, async s3 =>
@@ -84,6 +96,8 @@ public sealed class S3ObjectStore : IObjectStore
             InputStream = new MemoryStream(bytes.Array ?? [], bytes.Offset, bytes.Count, writable: false),
             IfNoneMatch = isConditional ? "*" : null,
             MD5Digest = ChecksumOf(content.Span),
+            ServerSideEncryptionMethod = _encryption,
+            ServerSideEncryptionKeyManagementServiceKeyId = _kmsKey,
             UseChunkEncoding = false, // Not every server decodes it. The signature covers the content's SHA-256.
         });
     }

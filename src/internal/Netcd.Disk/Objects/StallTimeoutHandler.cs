@@ -18,16 +18,21 @@ public sealed class StallTimeoutHandler(HttpMessageHandler inner, TimeProvider t
     private static readonly TimeSpan StallTimeMin = TimeSpan.FromSeconds(5);
 
     /// <summary>Creates the client that a cloud's SDK sends its requests with.</summary>
-    public static HttpClient CreateClient()
+    /// <param name="authorities">The CAs to trust; null for the system's.</param>
+    public static HttpClient CreateClient(X509Certificate2Collection? authorities = null)
     {
+        var policy = new X509ChainPolicy
+        {
+            DisableCertificateDownloads = true,
+            RevocationMode = X509RevocationMode.NoCheck,
+            TrustMode = authorities is null ? X509ChainTrustMode.System : X509ChainTrustMode.CustomRootTrust,
+        };
+        policy.CustomTrustStore.AddRange(authorities ?? []);
         var sockets = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-            SslOptions =
-            {
-                CertificateChainPolicy = new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },
-            },
+            SslOptions = { CertificateChainPolicy = policy },
             ConnectCallback = static async (context, token) =>
                 new NetworkStream(await TcpConnector.ConnectAsync(context.DnsEndPoint, HostAddresses.FindAsync, token), ownsSocket: true),
         };

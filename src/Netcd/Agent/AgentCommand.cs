@@ -11,6 +11,7 @@ using Netcd.Platform;
 using Netcd.Server.Backup.Agent;
 using Netcd.Server.Logging;
 using Netcd.Server.Metrics;
+using Netcd.Tls;
 
 namespace Netcd.Agent;
 
@@ -93,7 +94,8 @@ internal static class AgentCommand
         try
         {
             var archive = BackupFlags.Read(flags)!; // The flags are checked.
-            var options = new AgentOptions(archive, flags.Get(AgentFlags.DataDir), AgentEndpoints.Read(flags))
+            var client = AgentEndpoints.ReadOptions(flags);
+            var options = new AgentOptions(archive, flags.Get(AgentFlags.DataDir), AgentEndpoints.Read(flags, client))
             {
                 SnapshotInterval = flags.Get(AgentFlags.SnapshotInterval),
                 HasCredentials = Array.Exists([AgentFlags.User, AgentFlags.Token, AgentFlags.Cert], flag => flags.Get(flag).Length > 0),
@@ -102,6 +104,7 @@ internal static class AgentCommand
             using var meters = new MeterReader();
             ProcessMetrics.Add(meters.Meter);
             AgentInstruments.Add(meters.Meter, () => agent.Status);
+            CertificateMetrics.Add(meters.Meter, new AgentCertificate(flags.Get(AgentFlags.Cert), client).ReadExpiries);
             using var ports = new ListenPorts(ListenSocket.Open);
             ports.Open(PortKind.Metrics, flags.Get(AgentFlags.MetricsUrls).Urls, $"{AgentFlags.MetricsUrls}", tls: null);
             var server = new PortServer(

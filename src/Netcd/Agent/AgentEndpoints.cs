@@ -1,8 +1,10 @@
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Netcd.Client.V3;
 using Netcd.Flags;
 using Netcd.Server.Backup.Agent;
 using Netcd.SharedSource;
+using Netcd.SharedSource.X509;
 using Netcd.Tls;
 
 namespace Netcd.Agent;
@@ -12,9 +14,8 @@ internal static class AgentEndpoints
 {
     /// <summary>Returns a function for each endpoint.</summary>
     /// <exception cref="IOException">A flag, or a file that it names, is invalid.</exception>
-    public static Func<IEtcdConnection>[] Read(FlagValues flags)
+    public static Func<IEtcdConnection>[] Read(FlagValues flags, NetcdV3ClientOptions options)
     {
-        var options = ReadOptions(flags);
         var (user, _) = ReadLogin(flags);
         return
         [
@@ -23,7 +24,9 @@ internal static class AgentEndpoints
         ];
     }
 
-    private static NetcdV3ClientOptions ReadOptions(FlagValues flags)
+    /// <summary>Returns the options that all endpoints share, without the login.</summary>
+    /// <inheritdoc cref="Read" path="/exception"/>
+    public static NetcdV3ClientOptions ReadOptions(FlagValues flags)
     {
         var settings = new NetcdV3ClientSettings
         {
@@ -43,7 +46,7 @@ internal static class AgentEndpoints
         {
             return settings.Endpoints.Count == 0
                 ? throw new FormatException($"{flags.NameOf(AgentFlags.Endpoints)} is empty.")
-                : settings.ToOptions() with
+                : RequireUsableKey(settings.ToOptions()) with
                 {
                     ConnectTimeout = Limit(flags.Get(AgentFlags.DialTimeout)),
                     RequestTimeout = Limit(flags.Get(AgentFlags.CommandTimeout)),
@@ -61,6 +64,17 @@ internal static class AgentEndpoints
         }
 
         static TimeSpan Limit(TimeSpan timeout) => timeout < TimeSpan.FromHours(1) ? timeout : TimeSpan.FromHours(1);
+    }
+
+    /// <summary>OpenSSL would fail each handshake, and not say why.</summary>
+    private static NetcdV3ClientOptions RequireUsableKey(NetcdV3ClientOptions options)
+    {
+        using var rsa = options.Certificate?.GetRSAPublicKey();
+        return OperatingSystem.IsLinux() && rsa is { KeySize: < SentChain.RsaBitsMin }
+            ? throw new FormatException(
+                $"{nameof(NetcdV3ClientSettings.CertFile)} has an RSA key of {rsa.KeySize} bits, which the agent cannot use "
+                + $"(give it a certificate with an ECDSA key, or with {SentChain.RsaBitsMin} bits).")
+            : options;
     }
 
     /// <summary>As in etcdctl, a colon separates the password only if no other flag gives one.</summary>

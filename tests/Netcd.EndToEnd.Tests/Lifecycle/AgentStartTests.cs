@@ -1,5 +1,7 @@
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.RegularExpressions;
 using Netcd.EndToEnd.Tests.Backup;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Clusters;
@@ -26,6 +28,29 @@ public sealed class AgentStartTests
         Assert.DoesNotContain("secret", run.Errors, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("ed25519", "has an Ed25519 key, which this client cannot use")]
+    [InlineData("rsa:1024", "has an RSA key of 1024 bits, which the agent cannot use")]
+    public async Task A_kind_of_key_that_only_netcdctl_takes_is_named(string kind, string said)
+    {
+        using var folder = new TemporaryDirectory();
+        var (certificate, key, none) = (folder.Child("own.pem"), folder.Child("key.pem"), new Dictionary<string, string>());
+        await ChildProcess.RunAsync(
+            Installed.Find("openssl"),
+            ["req", "-x509", "-newkey", kind, "-nodes", "-subj", "/CN=a", "-keyout", key, "-out", certificate], none);
+
+        var run = await ChildProcess.RunAsync(
+            TestServers.Netcd.Path,
+            [
+                "backup-agent", $"--endpoints=https://127.0.0.1:{FreePorts.Take()}", $"--cert={certificate}", $"--key={key}",
+                $"--backup-url={folder.Child("backup")}", $"--data-dir={folder.Child("agent")}",
+            ],
+            none);
+
+        Assert.Equal(1, run.Status);
+        Assert.Contains(said, run.Errors, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_wrong_URL_key_certificate_or_right_ends_the_start_with_its_cause()
     {
@@ -43,6 +68,11 @@ public sealed class AgentStartTests
         await File.WriteAllTextAsync($"{cluster.Folder}/password", "root\r\n");
         site.Start($"--backup-key-file={key}", "--user=root", $"--password-file={cluster.Folder}/password");
         await site.CatchUpAsync();
+        var ownFile = cluster.Certificates!.FilesOf("root").Item1;
+        using var own = X509CertificateLoader.LoadCertificateFromFile(ownFile);
+        Assert.Equal(
+            new DateTimeOffset(own.NotAfter).ToUnixTimeSeconds(),
+            await site.ReadMetricAsync(Regex.Escape($"netcd_certificate_expiry_timestamp_seconds{{file=\"{ownFile}\"}}")));
 
         (string Cause, string[] Flags)[] mistakes =
         [

@@ -31,12 +31,12 @@ internal sealed class ReloadedCertificates
     /// <inheritdoc cref="OfAuthorities" path="/exception"/>
     public static ReloadedCertificates OfCertificate(string certFile, string keyFile) =>
         new([Open("CertFile", certFile), Open("KeyFile", keyFile)], files =>
-            PrivateKeys.FindChain(
-                LoadCertificates("CertFile", certFile, files[0]),
-                leaf => PrivateKeys.TryAttach(leaf, files[1].Blocks),
-                DateTimeOffset.UtcNow)
-            ?? throw new FormatException(
-                $"Cannot use KeyFile {keyFile}, which must hold the RSA or ECDSA key of {certFile}: {files[1].ExplainMissingKey()}"));
+        {
+            var certificates = LoadCertificates("CertFile", certFile, files[0]);
+            return PrivateKeys.FindChain(certificates, leaf => PrivateKeys.TryAttach(leaf, files[1].Blocks), DateTimeOffset.UtcNow)
+                ?? throw new FormatException($"Cannot use KeyFile {keyFile}, which must hold the RSA or ECDSA key of {certFile}: "
+                    + (ExplainOtherKind(certificates[0].GetKeyAlgorithm()) ?? files[1].ExplainMissingKey()));
+        });
 
     /// <summary>Returns what the files hold now. Throws while one is missing or half written, or the key is another's.</summary>
     public X509Certificate2Collection Read()
@@ -58,6 +58,11 @@ internal sealed class ReloadedCertificates
             return _certificates;
         }
     }
+
+    private static string? ExplainOtherKind(string oid) =>
+        (oid == CertificateSignature.Ed25519 ? "Ed25519" : CertificateSignature.IsMLDsa(oid) ? "ML-DSA" : null) is { } kind
+            ? $"that certificate has an {kind} key, which this client cannot use (give it a certificate with an RSA or ECDSA key)"
+            : null;
 
     private static PemFile Open(string setting, string path)
     {

@@ -14,7 +14,7 @@ internal static class CertificateSignature
     private const string Rsa = "1.2.840.113549.1.1.";
     private const string RsaPss = Rsa + "10";
     private const string Ecdsa = "1.2.840.10045.4.";
-    private const string Ed25519 = "1.3.101.112";
+    public const string Ed25519 = "1.3.101.112";
     private const string MLDsa44 = "2.16.840.1.101.3.4.3.17";
     private const string MLDsa65 = "2.16.840.1.101.3.4.3.18";
     private const string MLDsa87 = "2.16.840.1.101.3.4.3.19";

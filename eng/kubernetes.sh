@@ -74,7 +74,7 @@ if [ "$("$programs/bin/kubeadm" version --output short 2>/dev/null)" != "v$versi
 fi
 case "${1:-}" in
 tenants | full | backup | mistakes | trial | agent)
-    [ "$1" != backup ] || install_helm
+    case "$1" in backup | agent) install_helm ;; esac
     KUBERNETES_SCRIPT=$1.py
     shift
     ;;

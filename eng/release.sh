@@ -18,8 +18,10 @@ command -v helm >/dev/null || fail "helm is missing: see https://helm.sh/docs/in
 env --unset NETCD_REUSE_NATIVE eng/package.sh "$@"
 version=$(basename "$packages"/netcdctl.*.nupkg .nupkg | cut -d . -f 2-)
 helm lint --quiet --strict packaging/chart
-helm package packaging/chart --version "$version" --app-version "$version" --destination "$packages"
+helm lint --quiet --strict packaging/agent-chart --set backup.url=s3://bucket/prod,backup.keySecretName=key
+helm package packaging/chart packaging/agent-chart --version "$version" --app-version "$version" --destination "$packages"
 mv "$packages/netcd-$version.tgz" "$packages/netcd-$version-chart.tgz"
+mv "$packages/netcd-backup-agent-$version.tgz" "$packages/netcd-$version-agent-chart.tgz"
 python3 eng/bill-of-materials.py "$version" "$packages" >"$packages/netcd-$version.cdx.json"
 
 sums=$(cd "$packages" && find . -type f ! -name SHA256SUMS -printf '%P\n' | sort | xargs sha256sum --)

@@ -1,12 +1,14 @@
 """Follows docs/backup-agent.md on a kubeadm control plane with etcd. Run by eng/kubernetes.sh."""
 
 import argparse
+import base64
 import json
 import os
 import re
 import signal
 import sys
 from pathlib import Path
+from typing import Any
 
 from api import Api, send
 from load import Load
@@ -74,11 +76,62 @@ def prove(machine: Machine) -> None:
     require(not load.failures, f"requests failed: {load.failures[:3]}")
     report("a frozen agent fails its liveness probe, and no request to the API server has failed")
 
+    machine.restarted_pods = ("kube-controller-manager",)  # undo takes its lease.
     undo_a_namespace(api, agent)
     agent.shell("netcdctl archive verify $backup")
     require(len(agent.shell("etcdctl member list").splitlines()) == 1, "the members have changed")
     members.check()
     report("the backup restores, and etcd has no new member")
+    start_the_chart(machine, api, agent)
+
+
+def start_the_chart(machine: Machine, api: Api, agent: Agent) -> None:
+    backup = machine.home / "chart-backup"
+    backup.mkdir()
+    (machine.home / "packaging").symlink_to(REPOSITORY / "packaging")
+    (machine.home / "bucket.env").write_text("AWS_EC2_METADATA_DISABLED=true\n")
+    login = "export KUBECONFIG=/etc/kubernetes/super-admin.conf\n"
+    machine.shell(login + commands_below("Install the chart", PAGE).replace("s3://bucket/prod", str(backup)))
+    template = api.call("GET", f"/apis/apps/v1/namespaces/kube-system/daemonsets/{POD}")["spec"]["template"]
+    spec = with_volumes(template["spec"], api, machine.home / "volumes")
+    pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": POD}, "spec": spec}
+    (machine.home / "pod.json").write_text(json.dumps(pod))
+    (machine.home / "pod.json").rename(machine.config / f"manifests/{POD}.yaml")
+    status = f"netcdctl archive status --backup-url {backup} --backup-key-file backup.key || true"
+    wait_until("the chart's backup", lambda: "is current and verified" in machine.shell(status))
+    require(agent.passes("livenessProbe"), "the chart's agent fails its probe")
+    report("the chart's agent writes a backup that is current and verified")
+
+    for distribution in ("k3s", "rke2", "talos"):
+        machine.shell(f"""{login}helm upgrade {POD} packaging/agent-chart --namespace kube-system --reuse-values \
+            --set distribution={distribution},backup.url=s3://bucket/prod,backup.caConfigMapName=ca,seLinuxOptions.type=spc_t""")
+    report("the API server accepts the settings for k3s, RKE2 and Talos, which are not run")
+
+
+def with_volumes(spec: dict[str, Any], api: Api, folder: Path) -> dict[str, Any]:
+    """The stand-in for the kubelet mounts nothing. So this fills the volumes, and gives each flag the path of its volume."""
+    def read_secret(name: str) -> dict[str, str]:
+        entries = api.call("GET", f"/api/v1/namespaces/kube-system/secrets/{name}")["data"]
+        return {key: base64.b64decode(value).decode() for key, value in entries.items()}
+
+    container, sources = spec["containers"][0], {}
+    for volume in spec["volumes"]:
+        if "hostPath" in volume:
+            sources[volume["name"]] = volume["hostPath"]["path"]
+            continue
+        own = sources[volume["name"]] = folder / volume["name"]
+        own.mkdir(parents=True)
+        for key, value in read_secret(volume["secret"]["secretName"]).items() if "secret" in volume else ():
+            (own / key).write_text(value)
+    for index, flag in enumerate(container["command"]):
+        name, _, path = flag.partition("=")
+        if path.startswith("/"):
+            mounts = [mount for mount in container["volumeMounts"] if Path(path).is_relative_to(mount["mountPath"])]
+            require(mounts, f"no volume has {flag}")
+            container["command"][index] = f"{name}={sources[mounts[0]['name']]}{path.removeprefix(mounts[0]['mountPath'])}"
+    variables = read_secret(container["envFrom"][0]["secretRef"]["name"])
+    container["env"] = [{"name": name, "value": value} for name, value in variables.items()]
+    return spec
 
 
 def undo_a_namespace(api: Api, agent: Agent) -> None:

@@ -88,7 +88,8 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
         on_kubernetes("kubernetes", Need.TIME, ""),
         Check("undo", Need.TIME, tuple(f"eng/kubernetes.sh {scenario}" for scenario in (
             "backup", "mistakes etcd", "mistakes netcd", "trial", "agent")),
-            (*KUBERNETES, "docs/undo.md", "docs/trial.md", "docs/backup-agent.md", "packaging/netcd-backup-agent.yaml")),
+            (*KUBERNETES, "docs/undo.md", "docs/trial.md", "docs/backup-agent.md", "packaging/netcd-backup-agent.yaml",
+             "packaging/agent-chart")),
         Check("soak", Need.TIME, run_tests(named("SoakTests", "Faults.KillTests")), end_to_end),
         Check("recover", Need.TIME, run_tests(named("DisasterSampleTests"), "tests/Netcd.Ctl.Tests"),
               list_sources("tests/Netcd.Ctl.Tests")),

@@ -6,16 +6,17 @@ namespace Netcd.Architecture.Tests;
 public sealed class ChartFilesTests
 {
     [Theory]
-    [InlineData("netcd.rules.yml")]
-    [InlineData("dashboard.json")]
-    public void The_chart_has_a_current_copy(string name)
+    [InlineData("chart", "netcd.rules.yml")]
+    [InlineData("chart", "dashboard.json")]
+    [InlineData("agent-chart", "netcd.rules.yml")]
+    public void The_chart_has_a_current_copy(string chart, string name)
     {
         var original = Path.Combine(Repository.Root, "packaging", "monitoring", name);
-        var copy = new FileInfo(Path.Combine(Repository.Root, "packaging", "chart", "files", name));
+        var copy = new FileInfo(Path.Combine(Repository.Root, "packaging", chart, "files", name));
 
         Assert.Null(copy.LinkTarget);
         Assert.True(
-            File.ReadAllText(original) == File.ReadAllText(copy.FullName), $"Run: cp packaging/monitoring/{name} packaging/chart/files/");
+            File.ReadAllText(original) == File.ReadAllText(copy.FullName), $"Run: cp packaging/monitoring/{name} packaging/{chart}/files/");
     }
 
     /// <summary>Prometheus scrapes once a minute by default, and a rate needs two samples even if one scrape fails.</summary>

@@ -6,6 +6,7 @@ public sealed class PackagingVersionTests
 {
     [Theory]
     [InlineData("packaging/chart/Chart.yaml", "\nversion: VERSION\nappVersion: VERSION\n")]
+    [InlineData("packaging/agent-chart/Chart.yaml", "\nversion: VERSION\nappVersion: VERSION\n")]
     [InlineData("packaging/compose/compose.yaml", "netcd:VERSION}")]
     public void A_file_that_names_the_image_has_the_version_of_the_build(string file, string text)
     {

@@ -33,6 +33,14 @@ public sealed class SystemdUnitTests
         Assert.Equal(("30", "SIGKILL"), (settings["WatchdogSec"].Single(), settings["WatchdogSignal"].Single()));
     }
 
+    /// <summary>k3s, RKE2 and Talos fix further ports of etcd from 2379 to 2400.</summary>
+    [Theory]
+    [InlineData("netcd-backup-agent.service", "--listen-metrics-urls http://127.0.0.1:2482 ")]
+    [InlineData("netcd-backup-agent.yaml", "--listen-metrics-urls=http://127.0.0.1:2482\n")]
+    [InlineData("agent-chart/values.yaml", " port: 2482\n")]
+    public void The_agent_takes_no_port_of_etcd(string file, string setting) =>
+        Assert.Contains(setting, File.ReadAllText(Path.Combine(Repository.Root, "packaging", file)), StringComparison.Ordinal);
+
     private static ILookup<string, string> Read(string unit) => File.ReadLines(Path.Combine(Repository.Root, "packaging", unit))
         .Select(line => line.Split('=', count: 2)).Where(pair => pair.Length == 2)
         .SelectMany(pair => pair[1].Split(' '), (pair, value) => (Key: pair[0], Value: value))

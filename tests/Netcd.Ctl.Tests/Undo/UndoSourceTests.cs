@@ -257,6 +257,32 @@ public sealed class UndoSourceTests : IDisposable
         Assert.Equal("configmaps/settings", await _cluster.ListProdAsync());
     }
 
+    [Fact]
+    public async Task Many_bytes_of_etcd_are_read_from_a_snapshot_and_few_by_a_watch_however_large_the_database_is()
+    {
+        await _cluster.StartEtcdAsync(SourceKind.Cluster);
+        var start = (await Member.PutAsync("app/a", "old")).Header.Revision;
+        for (var i = 0; i < 20; i++)
+        {
+            await Member.PutAsync($"large/{i}", new string('x', 1024 * 1024));
+        }
+
+        var changes = await Member.RunAsync("archive", "changes", "app/");
+        Assert.Contains("temporary snapshot", changes.Errors, StringComparison.Ordinal);
+        Assert.Contains($"revision {start}  PUT app/a", changes.Output, StringComparison.Ordinal);
+
+        await _cluster.PutAsync("configmaps/prod/settings", Manifest.Of("settings"));
+        await Member.V3.Keys.CompactAsync(new() { Revision = (await Member.PutAsync("app/a", "new")).Header.Revision });
+        for (var i = 0; i < 20; i++)
+        {
+            await Member.PutAsync("small", "1");
+        }
+
+        await _cluster.DeleteNamespaceAsync();
+        Assert.DoesNotContain("temporary snapshot", await _cluster.UndoAsync(exitCode: 0), StringComparison.Ordinal);
+        Assert.Equal("configmaps/settings", await _cluster.ListProdAsync());
+    }
+
     [Theory]
     [InlineData("etcd-3.4.23-v3-snapshot")]
     [InlineData("etcd-3.5.30-v3-snapshot")]

@@ -1,11 +1,9 @@
 using Google.Protobuf;
-using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Client.V3.Watching;
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.Tools.Archive;
@@ -18,15 +16,12 @@ namespace Netcd.Ctl.Tools.Undo.Sources;
 /// <param name="console">Shows the progress.</param>
 internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, Terminal console) : UndoSource
 {
-    /// <summary>
-    /// etcd sends a watch 1,000 old revisions at a time, and reads all later ones for each batch while its writes wait. The cost grows
-    /// with the square of their number, so more than this many are read from a snapshot.
-    /// </summary>
-    private const int WatchedRevisionsMax = 10_000;
+    /// <summary>So many values are asked for at once. Even the largest then stay within the limit of a watch.</summary>
+    private const int ReadsMax = 8;
 
     private readonly TemporarySnapshot _snapshot = new(console);
     private UndoReport? _report;
-    private bool? _usesSnapshot;
+    private bool _usesSnapshot;
 
     public override string Name => "the cluster";
 
@@ -77,14 +72,15 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
 
     public override async Task ReadLaterAsync(KeySelection keys, Func<PastChange, bool> visit)
     {
-        if (LastRevision - Point.Revision > WatchedRevisionsMax && (_usesSnapshot ??= await ChooseSnapshotAsync()))
+        if (Point.Revision >= LastRevision)
         {
-            await ReadSnapshotAsync(keys, visit);
+            return;
         }
-        else if (Point.Revision < LastRevision)
-        {
-            await WatchAsync(keys, visit);
-        }
+
+        var way = _usesSnapshot ? OldRevisionsWay.Snapshot : await new OldRevisionsChoice(client, readable).ChooseAsync(Point.Revision);
+        await (way == OldRevisionsWay.Snapshot
+            ? ReadSnapshotAsync(keys, visit)
+            : WatchAsync(keys, visit, withPrevious: way == OldRevisionsWay.Watch));
     }
 
     public override void Dispose()
@@ -93,40 +89,15 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
         base.Dispose();
     }
 
-    /// <summary>Returns false for netcd members, whose watches read each old revision once. Otherwise announces the snapshot.</summary>
-    /// <remarks>The watch may go to any endpoint, so one etcd member among them is enough.</remarks>
-    private async Task<bool> ChooseSnapshotAsync()
-    {
-        var areNetcd = await Task.WhenAll(client.Options.Endpoints.Select(IsNetcdAsync));
-        if (areNetcd.Contains(true) && !areNetcd.Contains(false))
-        {
-            return false;
-        }
-
-        _report?.Note($"Note: a watch of {LastRevision - Point.Revision} old revisions would stall the writes of an etcd member, so this "
-            + $"reads them from a temporary snapshot in {SingleLine.Escape(ArchiveSession.ScratchFolder)}.");
-        return true;
-    }
-
-    /// <summary>Returns null if the endpoint is down, or is an etcd's port that serves only gRPC.</summary>
-    private async Task<bool?> IsNetcdAsync(Uri endpoint)
-    {
-        try
-        {
-            using var guest = V3Clients.OpenV2AsGuest(client);
-            guest.Endpoints = [endpoint];
-            await guest.Statistics.GetVersionAsync();
-            return await guest.Statistics.GetNetcdInfoAsync() is not null;
-        }
-        catch (NetcdException refused)
-        {
-            // Only netcd explains itself at such a port.
-            return refused.Message.Contains("--listen-client-http-urls", StringComparison.Ordinal) ? true : null;
-        }
-    }
-
     private async Task ReadSnapshotAsync(KeySelection keys, Func<PastChange, bool> visit)
     {
+        if (!_usesSnapshot)
+        {
+            _usesSnapshot = true;
+            _report?.Note($"Note: a watch of {LastRevision - Point.Revision} old revisions could stall an etcd member or fill its memory, "
+                + $"so this reads them from a temporary snapshot in {SingleLine.Escape(ArchiveSession.ScratchFolder)}.");
+        }
+
         var snapshot = await _snapshot.OpenAsync(client);
         if (snapshot.Oldest.Revision > Point.Revision)
         {
@@ -143,18 +114,25 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
     }
 
     /// <summary>It watches all keys, since only then the last revision is sure to have an event. etcd may report progress early.</summary>
-    private async Task WatchAsync(KeySelection keys, Func<PastChange, bool> visit)
+    private async Task WatchAsync(KeySelection keys, Func<PastChange, bool> visit, bool withPrevious)
     {
         var all = V3KeyRange.All;
         using var step = console.Progress.Begin("reading the changes", ProgressUnit.Revisions, LastRevision - Point.Revision);
         try
         {
             await foreach (var response in client.Watch(
-                new WatchCreateRequest { Key = all.Key, RangeEnd = all.End, StartRevision = Point.Revision + 1, PrevKv = true }))
+                new WatchCreateRequest { Key = all.Key, RangeEnd = all.End, StartRevision = Point.Revision + 1, PrevKv = withPrevious }))
             {
-                var goesOn = response.Events.Where(one => one.Kv.ModRevision <= LastRevision && keys.Contains(one.Kv.Key.Span))
-                    .All(one => visit(ChangeOf(one)));
-                if (!goesOn || (response.Events is [.., var last] && last.Kv.ModRevision >= LastRevision))
+                var selected = response.Events.Where(one => one.Kv.ModRevision <= LastRevision && keys.Contains(one.Kv.Key.Span));
+                foreach (var events in selected.Chunk(ReadsMax))
+                {
+                    if (!(await Task.WhenAll(events.Select(ReadChangeAsync))).All(visit))
+                    {
+                        return;
+                    }
+                }
+
+                if (response.Events is [.., var last] && last.Kv.ModRevision >= LastRevision)
                 {
                     return;
                 }
@@ -176,10 +154,22 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
     private static CommandException CompactedMeanwhile() => ArchiveFlags.Error(
         "the cluster has compacted old revisions while they were read. Nothing was changed. Repeat the command to see what is left");
 
-    /// <summary>The server omits a previous value that it has compacted during the watch.</summary>
-    private static PastChange ChangeOf(Event change) => change.PrevKv is null && change.Kv.Version != 1
-        ? throw CompactedMeanwhile()
-        : new(UndoPoint.Of(change.Kv.ModRevision - 1), change.Kv, change.PrevKv);
+    /// <summary>Reads the previous value if the watch has not brought it. The server also omits one that it has compacted.</summary>
+    private async Task<PastChange> ReadChangeAsync(Event change)
+    {
+        var before = change.Kv.ModRevision - 1;
+        try
+        {
+            var previous = change.PrevKv ?? (change.Kv.Version == 1
+                ? null
+                : (await client.Keys.RangeAsync(new() { Key = change.Kv.Key, Revision = before })).Kvs.FirstOrDefault());
+            return new(UndoPoint.Of(before), change.Kv, previous);
+        }
+        catch (NetcdV3Exception refused) when (refused.Message == V3Errors.Compacted)
+        {
+            throw CompactedMeanwhile();
+        }
+    }
 
     private async Task<bool> HasAsync(long revision)
     {

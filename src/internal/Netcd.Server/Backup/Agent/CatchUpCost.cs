@@ -5,7 +5,7 @@ namespace Netcd.Server.Backup.Agent;
 /// For such a watch, etcd copies all later values into its memory at once, under the lock that writes need. No call reports their size. So
 /// this walks back from the newest revision with short watches. Each goes as far as the rest of the limit allows for the largest requests.
 /// </remarks>
-internal static class CatchUpCost
+public static class CatchUpCost
 {
     /// <summary>etcd needs about three times as much for it, with the revisions that the watch repeats.</summary>
     public const long BytesMax = 12 * 1024 * 1024;
@@ -16,22 +16,15 @@ internal static class CatchUpCost
     /// <summary>Each takes a tenth of a second. Beyond that, a snapshot is as quick.</summary>
     private const int StepsMax = 64;
 
-    private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(5);
+    /// <summary>After this time, a short watch counts as failed.</summary>
+    public static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Returns whether etcd's revisions after <paramref name="known"/> are within the limit.</summary>
-    public static async Task<bool> IsLowAsync(IEtcdConnection etcd, long known, AgentContext agent, CancellationToken cancellationToken)
+    /// <param name="known">The revision before the watch's first.</param>
+    /// <param name="newest">etcd's revision.</param>
+    /// <param name="measureAsync">Returns the size of the revisions after one, at least up to the newest; null if it cannot.</param>
+    public static async Task<bool> IsLowAsync(long known, long newest, Func<long, Task<long?>> measureAsync)
     {
-        var newest = (await etcd.ReadAsync(cancellationToken)).Revision;
-        if (newest - known > agent.Options.WatchedRevisionsMax)
-        {
-            return false;
-        }
-
-        if ((await etcd.ReadStatusAsync(cancellationToken)).UsedBytes <= BytesMax)
-        {
-            return true;
-        }
-
         var (measuredAfter, bytes) = (newest, 0L);
         for (var steps = StepsMax; ; steps--)
         {
@@ -47,8 +40,17 @@ internal static class CatchUpCost
             }
 
             measuredAfter -= stride;
-            bytes = await MeasureAsync(etcd, measuredAfter, newest, agent.Time, cancellationToken) ?? BytesMax + 1;
+            bytes = await measureAsync(measuredAfter) ?? BytesMax + 1;
         }
+    }
+
+    /// <summary>The same for an agent's connection. A small database needs no measuring.</summary>
+    internal static async Task<bool> IsLowAsync(IEtcdConnection etcd, long known, AgentContext agent, CancellationToken cancellationToken)
+    {
+        var newest = (await etcd.ReadAsync(cancellationToken)).Revision;
+        return newest - known <= agent.Options.WatchedRevisionsMax
+            && ((await etcd.ReadStatusAsync(cancellationToken)).UsedBytes <= BytesMax
+                || await IsLowAsync(known, newest, after => MeasureAsync(etcd, after, newest, agent.Time, cancellationToken)));
     }
 
     /// <summary>Returns the size of the revisions after one, at least up to another; null if a watch does not supply them.</summary>

@@ -110,6 +110,8 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
         "archive list --backup-url s3://bucket/prod",
         "archive changes /app/ --backup-url s3://bucket/prod --since 1h",
         "archive verify --backup-url s3://bucket/prod",
+        "archive keep before-upgrade --backup-url s3://bucket/prod",
+        "archive delete --backup-url s3://bucket/prod --kept before-upgrade",
         "archive dismiss --backup-url s3://bucket/prod --history NAME",
         "undo /app/ --backup-url s3://bucket/prod --at 10m --dry-run",
         "undo /registry/ --namespace shop --backup-url s3://bucket/prod",

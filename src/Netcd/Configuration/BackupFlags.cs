@@ -19,13 +19,23 @@ internal static class BackupFlags
     public static readonly Flag<TimeSpan> Retention = V3FlagReaders.Late<TimeSpan>(
         "backup-retention", "7d", ParseRetention, "a time such as 7d or 36h", "How far back the backup can restore, such as 7d or 36h.");
 
+    public static readonly Flag<KeepRule> Keep = V3FlagReaders.Late<KeepRule>(
+        "backup-keep", "none", KeepRule.Parse, "numbers such as daily=14,weekly=8,monthly=12",
+        "Points that the backup keeps beyond its retention, such as daily=14,weekly=8,monthly=12.");
+
     public static readonly Flag<string> KeyFile = new(
         "backup-key-file", "", FlagReaders.Text, "File with 64 hexadecimal digits: the key that encrypts the backup.");
 
-    public static IReadOnlyList<Flag> All { get; } = [Url, Retention, KeyFile];
+    public static IReadOnlyList<Flag> All { get; } = [Url, Retention, Keep, KeyFile];
 
     public static ArchiveOptions? Read(FlagValues flags) => flags.Get(Url) is { Length: > 0 } url
-        ? new ArchiveOptions(url) { KeyFile = flags.Get(KeyFile), Retention = flags.Get(Retention), OpenBucket = OpenBucket }
+        ? new ArchiveOptions(url)
+        {
+            KeyFile = flags.Get(KeyFile),
+            Retention = flags.Get(Retention),
+            Keep = flags.Get(Keep),
+            OpenBucket = OpenBucket,
+        }
         : null;
 
     /// <summary>A mistyped URL stops only a new member, since netcd 0.2.0 started with it.</summary>
@@ -39,7 +49,7 @@ internal static class BackupFlags
 
         return ObjectStores.FindProblem(url) is { } problem && (isNewMember || !ObjectStores.IsMistyped(url))
             ? [$"{flags.NameOf(Url)} is invalid: {problem}"]
-            : flags.LateProblems(Retention);
+            : flags.LateProblems(Retention).Concat(flags.LateProblems(Keep));
     }
 
     public static IEnumerable<StartupNote> Notes(FlagValues flags) => flags.Get(Url) switch

@@ -39,7 +39,10 @@ internal sealed class ArchiveComponents
             archive, options, shared.Settings, tail, choice, timeline, finder, judge,
             new FollowerWatch(
                 options, tail, choice, timeline, finder, judge, () => archive.Probe(shared.Id), threads, time, logger, stopping),
-            writer => new ChainUpkeep(writer, archive, options, () => shared.Settings.Safer.BackupRetention, bases, threads, time, logger),
+            writer => new ChainUpkeep(writer, archive, options, () => shared.Settings.Safer.BackupRetention, bases, threads, time, logger)
+            {
+                ReadKeepRule = () => shared.Settings.Safer.BackupKeep,
+            },
             threads, time, logger, shared.Lifetime.Completion, stopping);
     }
 

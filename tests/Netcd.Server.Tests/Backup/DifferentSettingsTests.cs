@@ -93,6 +93,25 @@ public sealed class DifferentSettingsTests : IDisposable
         Assert.Equal([(run.Cluster["c"].Id, "backup-retention")], run.Cluster["a"].DifferentSettings);
     }
 
+    [Fact]
+    public async Task A_leader_without_the_flag_keeps_the_points_that_a_peer_would()
+    {
+        await using var run = await StartAsync(
+            static options => options with { Archive = options.Archive! with { Keep = default } }, reports: true,
+            archive: Archive with { Keep = new KeepRule(Daily: 5, Weekly: 0, Monthly: 0) });
+        await run.PutAsync("last", "1");
+        await run.WaitForArchiveAsync();
+
+        await run.UntilAsync("c has kept the write", () =>
+        {
+            run.Cluster.Clock.Jump(TimeSpan.FromMinutes(20));
+            return run.Store.ListKept() is [.., var newest] && ArchiveSpan.ReadKept(run.Store, newest).Last.Revision == 2;
+        });
+
+        Assert.Equal(await run.DescribeAsync(), run.Restore(new(), [ArchiveSpan.ReadKept(run.Store, run.Store.ListKept()[^1])]));
+        Assert.Equal([(run.Cluster["c"].Id, "backup-keep")], run.Cluster["a"].DifferentSettings);
+    }
+
     [Theory]
     [InlineData(0, 5)]
     [InlineData(30, 0)]
@@ -127,10 +146,11 @@ public sealed class DifferentSettingsTests : IDisposable
     private static void Report(ArchivedCluster run, string name) => run.Cluster.Network.StatusAt[RunningCluster.UrlOf(name)] =
         JsonSerializer.SerializeToUtf8Bytes(new { v3Revision = 1, v3AuthEnabled = false, settings = run.Cluster[name].Settings.Values });
 
-    private async Task<ArchivedCluster> StartAsync(Func<MemberOptions, MemberOptions> change, bool reports, CompactionRule? rule = null)
+    private async Task<ArchivedCluster> StartAsync(
+        Func<MemberOptions, MemberOptions> change, bool reports, CompactionRule? rule = null, ArchiveOptions? archive = null)
     {
         var run = await ArchivedCluster.StartAsync(
-            Archive, options => options with { CompactionRule = rule ?? CompactionRule.KeepAll }, "a", "b", "c");
+            archive ?? Archive, options => options with { CompactionRule = rule ?? CompactionRule.KeepAll }, "a", "b", "c");
         var cluster = run.Cluster;
         await run.UntilAsync("all know the timeline", () => cluster.Members.All(static member => member.BackupAnnouncement != ""));
 

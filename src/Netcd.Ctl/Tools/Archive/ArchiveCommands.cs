@@ -31,15 +31,17 @@ internal static class ArchiveCommands
                 IsEtcdctlCommand = false,
                 Flags = ArchiveFlags.Source,
                 Activity = "listing the backup",
-                Run = static call => ArchiveSession.RunAsync(call, session => ForEachHistory(call, session, List, records: false)),
+                Run = static call => ArchiveSession.RunAsync(call, session => ListAsync(call, session)),
             },
             new("verify", "restore everything to a temporary file, and compare it with the cluster's hashes")
             {
                 Arguments = " ",
                 IsEtcdctlCommand = false,
-                Flags = ArchiveFlags.Source,
+                Flags = [.. ArchiveFlags.Source, ArchiveFlags.Kept],
                 Activity = "verifying",
-                Run = static call => ArchiveSession.RunAsync(call, session => ForEachHistory(call, session, Verify, records: true)),
+                Run = static call => ArchiveSession.RunAsync(call, session => ArchiveFlags.KeptOf(call) is null
+                    ? ForEachHistory(call, session, Verify, records: true)
+                    : Task.FromResult(VerifyKept(call, session))),
             },
             new("changes", "list the changes of the keys with a prefix; a continuous backup adds their times and users")
             {
@@ -58,6 +60,8 @@ internal static class ArchiveCommands
                 Activity = "searching for changes",
                 Run = ChangesCommand.RunAsync,
             },
+            KeepCommand.Command,
+            DeleteCommand.Command,
             new("dismiss", "stop warning that the cluster lacks the writes of the timeline --history; deletes nothing")
             {
                 Arguments = " ",
@@ -126,6 +130,38 @@ internal static class ArchiveCommands
             call.Console.Errors.WriteLine($"Error:  history {timeline}: {fault}");
             exitCode = ExitCode.ClusterNotHealthy;
             firstFault = firstFault is "" ? fault : firstFault;
+        }
+    }
+
+    /// <summary>Kept points outlive their timeline.</summary>
+    private static async Task<int> ListAsync(Invocation call, ArchiveSession session)
+    {
+        var kept = KeptPointState.ReadAll(session);
+        var hasOnlyKept = kept is [var first, ..] && (session.NamesTimeline
+            ? !session.AllTimelines.Any(timeline => timeline.Key == first.Name.Chain.TimelineId)
+            : session.AllTimelines.Count == 0);
+        var exitCode = hasOnlyKept ? ExitCode.Success : await ForEachHistory(call, session, List, records: false);
+        foreach (var point in kept)
+        {
+            ResultPrinter.Print(call, $"kept point {point}", point.Write);
+        }
+
+        return kept.Any(static point => point.IsDamaged) ? ExitCode.ClusterNotHealthy : exitCode;
+    }
+
+    private static int VerifyKept(Invocation call, ArchiveSession session)
+    {
+        try
+        {
+            var span = session.ReadHistory()[0];
+            session.Verify(span);
+            var point = new KeptPointState(span.Bases[0], span, Fault: null);
+            ResultPrinter.Print(call, $"kept point {point}; it restores as recorded", point.Write);
+            return ExitCode.Success;
+        }
+        catch (ArchiveException fault)
+        {
+            throw new CommandException(ExitCode.ClusterNotHealthy, $"Error:  {fault.Message}");
         }
     }
 

@@ -26,12 +26,18 @@ internal static class ArchiveFlags
         new(FlagKind.Switch, "include-deleted", "also read what was deleted from a bucket or container that keeps versions"),
     ];
 
+    public static CommandFlag Kept { get; } = new(FlagKind.Text, "kept", "the `name` of a kept point, as archive list shows it");
+
     public static IReadOnlyList<CommandFlag> PointInTime { get; } =
     [
         new(FlagKind.Text, "at", "the point in time, such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
         new(FlagKind.Unsigned, "revision", "the point in time, as a v3 revision"),
         new(FlagKind.Unsigned, "v2-index", "the point in time, as a v2 index"),
     ];
+
+    /// <summary>Returns the name of the kept point that a command is to use instead of a timeline; null for none.</summary>
+    public static string? KeptOf(Invocation call) =>
+        call.Flags.Find(Kept.Name) is not null && call.Flags.IsGiven(Kept.Name) ? call.Flags.Text(Kept.Name) : null;
 
     public static PointInTime PointInTimeOf(Invocation call) => PointInTime.Count(flag => call.Flags.IsGiven(flag.Name)) > 1
         ? throw Error("give only one of --at, --revision and --v2-index")
@@ -67,6 +73,15 @@ internal static class ArchiveFlags
         from flag in (string[])["backup-url", "backup-key-file"]
         where SourceDirectory.Optional(call, flag) is not null
         select $"--{flag} {DamageAdvice.Quote(call.Flags.Text(flag))}");
+
+    /// <summary>For a command that changes the backup.</summary>
+    public static void RefuseDeleted(Invocation call)
+    {
+        if (call.Flags.Switch("include-deleted"))
+        {
+            throw Error("--include-deleted is only for commands that read the backup");
+        }
+    }
 
     public static CommandException Error(string reason) => new(ExitCode.BadArguments, $"Error:  {reason}.");
 }

@@ -21,11 +21,13 @@ internal static class ArchiveRestore
         {
             var timeline = session.ReadHistory();
             var span = pointInTime.FindVouchedIn(session.Store, timeline);
-            var end = pointInTime.IsChosen ? (ArchivePoint?)null : span.VouchedEnd(Heartbeat.Read(session.Store, span));
+            var isLatest = !pointInTime.IsChosen && span.KeptAs is null;
+            var end = isLatest ? span.VouchedEnd(Heartbeat.Read(session.Store, span)) : (ArchivePoint?)null;
             using var replay = session.Replay(span, pointInTime, output);
             var point = replay.Point;
             var margin = call.Flags.Unsigned("bump-revision") is > 0 and var given ? Math.Min(given, long.MaxValue) : RestoreBump.Margin;
-            var clusters = session.AllTimelines.Select(static bases => new ClusterId(bases.First().Chain.Cluster));
+            var clusters = session.AllTimelines.Select(static bases => bases.First().Chain.Cluster)
+                .Concat(span.KeptAs is null ? [] : [span.Chain.Cluster]).Select(static id => new ClusterId(id));
             write(replay, RestoreBump.Of(session.Store, timeline, point, margin), [.. clusters]);
             var age = end is { Time: var time } ? $" It was current {Durations.Describe(call.Clock.GetUtcNow() - time)} ago." : "";
             ResultPrinter.Print(call, $"Restored {point} of history {timeline[0].Chain.TimelineId}.{age}", json =>

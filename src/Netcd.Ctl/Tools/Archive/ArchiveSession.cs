@@ -27,6 +27,20 @@ internal sealed class ArchiveSession : IDisposable
     /// <summary>The timeline that is meant among several: that of the cluster which the command writes to. Null if unknown.</summary>
     public string? OwnTimeline { get; set; }
 
+    /// <summary>The kept point that <c>--kept</c> names; null without that flag.</summary>
+    public ArchiveSpan? Kept => field ??= ArchiveFlags.KeptOf(_call) is not { } name ? null
+        : KeptPoints is [var point, ..] ? ArchiveSpan.ReadKept(Store, point)
+        : throw NoKeptPoint(name);
+
+    /// <summary>The kept points that <c>--history</c> and <c>--kept</c> select, oldest first.</summary>
+    public IReadOnlyList<BaseName> KeptPoints => field ??=
+    [
+        .. Store.ListKept().Where(point => (ArchiveFlags.KeptOf(_call) ?? point.KeptAs) == point.KeptAs
+            && (!NamesTimeline || point.Chain.TimelineId.Equals(_call.Flags.Text("history"), StringComparison.OrdinalIgnoreCase))),
+    ];
+
+    public bool NamesTimeline => _call.Flags.Text("history").Length > 0;
+
     /// <summary>Where a command without an output keeps its scratch file.</summary>
     public static string ScratchFolder => Path.GetTempPath();
 
@@ -74,9 +88,12 @@ internal sealed class ArchiveSession : IDisposable
         }
     }
 
-    /// <summary>Reads the spans of the one timeline that is meant. The newest may be that of a cluster that has lost its data.</summary>
-    public IReadOnlyList<ArchiveSpan> ReadHistory() =>
-        (Timelines.FirstOrDefault(timeline => timeline.Key == OwnTimeline) ?? (Candidates is [var only] ? only : null)) is { } bases
+    public static CommandException NoKeptPoint(string name) =>
+        ArchiveFlags.Error($"the backup has no kept point \"{name}\"; \"netcdctl archive list\" shows those that it has");
+
+    /// <summary>Reads the kept point or the timeline that is meant. The newest may be of a cluster that has lost its data.</summary>
+    public IReadOnlyList<ArchiveSpan> ReadHistory() => Kept is { } kept ? [kept]
+        : (Timelines.FirstOrDefault(timeline => timeline.Key == OwnTimeline) ?? (Candidates is [var only] ? only : null)) is { } bases
         ? ArchiveSpan.Read(Store, bases)
         : throw ArchiveFlags.Error(
             $"several clusters have written there. Choose with --history {string.Join(" or ", Timelines.Select(static one => one.Key))}; "
@@ -104,7 +121,8 @@ internal sealed class ArchiveSession : IDisposable
         }
     }
 
-    public string DescribeAbsence() => $"there is no backup at {_call.Flags.Text("backup-url")}{DescribeDeleted()}";
+    public string DescribeAbsence() => $"there is no backup at {_call.Flags.Text("backup-url")}{DescribeDeleted()}"
+        + (Store.ListKept().Count > 0 ? ". It has only kept points, which \"netcdctl archive list\" shows" : "");
 
     public ArchiveReplay Replay(ArchiveSpan span, PointInTime pointInTime, string near)
     {

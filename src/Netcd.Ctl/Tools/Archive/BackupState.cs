@@ -17,6 +17,9 @@ internal sealed record BackupState(
     /// <summary>One heartbeat may be late.</summary>
     private static readonly TimeSpan SilenceMax = 2 * Heartbeat.Interval;
 
+    /// <summary>The kept points, also those of other timelines.</summary>
+    public IReadOnlyList<KeptPointState> Kept { get; private init; } = [];
+
     public ChainName Chain => Spans[^1].Chain;
 
     /// <summary>The last point, with the time until which the backup is known to be complete.</summary>
@@ -42,7 +45,10 @@ internal sealed record BackupState(
         var timeline = spans[0].Chain.TimelineId;
         return new BackupState(
             spans, heartbeat, Verification.Decisive(Verification.Read(session.Store, timeline)),
-            new LeftTimelines(session.Store).ListNoted(timeline), now);
+            new LeftTimelines(session.Store).ListNoted(timeline), now)
+        {
+            Kept = KeptPointState.ReadAll(session),
+        };
     }
 
     public string AgeOf(DateTimeOffset time) => $"{Durations.Describe(Now - time)} ago";
@@ -75,6 +81,11 @@ internal sealed record BackupState(
                 Spans[^1].IsByAgent ? "Check the agent's log, or run \"netcdctl archive verify\"."
                     : "Run \"netcdctl archive verify\" every day.",
                 Alert.NetcdBackupUnverified);
+        }
+
+        foreach (var point in Kept.Where(static point => point.IsDamaged))
+        {
+            yield return Fault($"The kept point {point}", "Check the object store.", Alert.NetcdBackupUnverified);
         }
 
         foreach (var history in LeftBehind)

@@ -47,6 +47,7 @@ internal static class StatusCommand
         $"cluster:   {state.Chain.Cluster:x}, history {state.Chain.TimelineId}",
         $"restores:  from {state.Spans[0].First} to {state.End}, {state.AgeOf(state.End.Time)}",
         .. state.Gaps.Select(static gap => $"gap:       from {gap.From} to {gap.To}").DefaultIfEmpty("gaps:      none"),
+        .. state.Kept.Select(static point => $"kept:      {point}"),
         $"users:     {(state.UsersTime is { } time ? $"as of {state.AgeOf(time)}" : "of unknown age")}",
         $"size:      {V3Output.Size(bytes)}",
         "verified:  " + (state.Verification is not { } last ? "never"
@@ -68,6 +69,15 @@ internal static class StatusCommand
         {
             json.WriteStartObject();
             ArchiveCommands.WritePeriod(json, from, to);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+        json.WriteStartArray("kept");
+        foreach (var point in state.Kept)
+        {
+            json.WriteStartObject();
+            point.Write(json);
             json.WriteEndObject();
         }
 

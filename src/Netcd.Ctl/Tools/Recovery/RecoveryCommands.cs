@@ -50,6 +50,7 @@ internal static class RecoveryCommands
                 Snapshot,
                 .. ArchiveFlags.Source,
                 .. ArchiveFlags.PointInTime,
+                ArchiveFlags.Kept,
                 new(FlagKind.Text, "initial-cluster", "the new members, each as name=peer-URL", "default=http://localhost:2380"),
                 new(FlagKind.Text, "standby", "the names of those that are standby learners, separated by commas"),
                 new(

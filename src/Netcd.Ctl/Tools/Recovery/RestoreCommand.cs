@@ -75,7 +75,8 @@ internal static class RestoreCommand
                     var v3 = withoutV3 ? V3Data.None : ReplayedKeyPasses.Count(replay.FreezeV3(), call.Console);
 
                     // Who chooses a point gives up the later writes. A recovery names one only because the backup is damaged after it.
-                    var parent = replay.AsParent with { IsDismissed = ArchiveFlags.PointInTimeOf(call).IsChosen && !isRecovery };
+                    var isChosen = ArchiveFlags.PointInTimeOf(call).IsChosen || ArchiveFlags.KeptOf(call) is not null;
+                    var parent = replay.AsParent with { IsDismissed = isChosen && !isRecovery };
                     Write(emptyLog, v3, replay.V2Store, parent, clusters);
                 });
             }
@@ -146,7 +147,7 @@ internal static class RestoreCommand
     {
         var isFromArchive = SourceDirectory.Optional(call, "backup-url") is not null;
         string[] others = !isFromArchive
-            ? [.. ArchiveFlags.Source.Concat(ArchiveFlags.PointInTime).Select(flag => flag.Name), "output-file"]
+            ? [.. ArchiveFlags.Source.Concat(ArchiveFlags.PointInTime).Select(flag => flag.Name), "kept", "output-file"]
             : call.Flags.IsGiven("output-file")
                 ? ["data-dir", "wal-dir", "snapshot", "output-dir", "initial-cluster", "standby", "recovery", "without-v3", "dialect"]
             : ["data-dir", "wal-dir", "snapshot"];

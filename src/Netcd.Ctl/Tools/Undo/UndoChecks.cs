@@ -40,7 +40,7 @@ internal static class UndoChecks
         try
         {
             session.OwnTimeline = (await cluster.Statistics.GetNetcdInfoAsync())?.BackupHistory;
-            if (session.Timelines.Count > 1 && session.OwnTimeline is { } own)
+            if (session.Kept is null && session.Timelines.Count > 1 && session.OwnTimeline is { } own)
             {
                 report.Note($"This cluster writes timeline {own}. For another timeline, give --history.");
             }

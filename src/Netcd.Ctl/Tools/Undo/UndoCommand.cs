@@ -28,7 +28,8 @@ internal static class UndoCommand
         IsEtcdctlCommand = false,
         Flags =
         [
-            .. ArchiveFlags.Source, UndoFlags.Snapshot, UndoFlags.SkipHashCheck, .. ArchiveFlags.PointInTime, ApiChoice.Flag,
+            .. ArchiveFlags.Source, UndoFlags.Snapshot, UndoFlags.SkipHashCheck, .. ArchiveFlags.PointInTime, ArchiveFlags.Kept,
+            ApiChoice.Flag,
             new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
             new(FlagKind.Switch, "exact", "the argument is one key, not a prefix"),
             new(FlagKind.Text, "namespace", "put back only the missing objects of this Kubernetes namespace; needs no point in time"),
@@ -87,7 +88,7 @@ internal static class UndoCommand
         }
 
         UndoFlags.RequireSourceOfApi(call);
-        if (!hasNamespace && pointInTime == new PointInTime() && !call.Flags.IsGiven("snapshot"))
+        if (!hasNamespace && pointInTime == new PointInTime() && !call.Flags.IsGiven("snapshot") && ArchiveFlags.KeptOf(call) is null)
         {
             throw ArchiveFlags.Error(
                 "give the point in time with --at, --revision or --v2-index; \"netcdctl archive changes\" helps to find it");
@@ -172,6 +173,12 @@ internal static class UndoCommand
     /// <summary>The cluster lists no hidden keys, so their names come from the end of the backup.</summary>
     private static StoreNode? ReadLatestV2(ArchiveSession session, byte[] key, UndoReport report)
     {
+        if (session.Kept is not null)
+        {
+            report.Note("Hidden keys that were created after the kept point are left alone.");
+            return null;
+        }
+
         try
         {
             return ReadV2(session, session.ReadHistory()[^1], new PointInTime(), key).Node;

@@ -136,7 +136,8 @@ internal static class UndoOrigin
 
     /// <summary>Clusters that were started with the same flags have the same ID, so the timeline comes first.</summary>
     private static bool IsWriter(ArchiveSession session, ArchiveSpan span, string? clusterId) => session.OwnTimeline is { } own
-        ? session.AllTimelines.Any(timeline => timeline.Key == own) // Any other of them was chosen with --history.
+        ? span.KeptAs is not null ? span.Chain.TimelineId == own
+            : session.AllTimelines.Any(timeline => timeline.Key == own) // Any other of them was chosen with --history.
         : clusterId == $"{span.Chain.Cluster:x}";
 
     private static async Task<RangeResponse?> TryReadAsync(NetcdV3Client client, RangeRequest request)

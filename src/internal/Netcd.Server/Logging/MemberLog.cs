@@ -733,6 +733,13 @@ internal static partial class MemberLog
         Message = "this member stops, and the backup lacks its last writes. Keep its data directory, and start it again to upload them")]
     public static partial void ArchiveIncomplete(ILogger logger);
 
+    [LoggerMessage(EventId = 7450, Level = LogLevel.Information, Message = "the backup keeps revision {Revision} as the point {Name}")]
+    public static partial void ArchivePointKept(ILogger logger, string name, long revision);
+
+    [LoggerMessage(EventId = 7451, Level = LogLevel.Error,
+        Message = "a point of --backup-keep was not stored, and is tried again: {Reason}")]
+    public static partial void ArchivePointNotKept(ILogger logger, string reason);
+
     [LoggerMessage(EventId = 7400, Level = LogLevel.Error, Message = "the backup falls behind, and is tried again: {Reason}")]
     public static partial void AgentFailed(ILogger logger, string reason);
 

@@ -14,6 +14,9 @@ public sealed record ArchiveOptions(string Url)
     /// <summary>How far back a restore can go (<c>--backup-retention</c>).</summary>
     public TimeSpan Retention { get; init; } = TimeSpan.FromDays(7);
 
+    /// <summary>The points that are kept for longer (<c>--backup-keep</c>).</summary>
+    public KeepRule Keep { get; init; }
+
     /// <summary>Opens a bucket. Only the executables can, so that the packages do not depend on the SDKs of clouds.</summary>
     public Func<BucketUrl, IObjectStore> OpenBucket { get; init; } = static _ => throw new IOException("This program has no buckets.");
 

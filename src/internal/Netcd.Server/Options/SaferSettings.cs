@@ -21,6 +21,7 @@ public sealed class SaferSettings
         _jwtTtl = all.Min(static member => member.FindTime(SharedSettings.JwtTtl));
         _bcryptCost = Math.Min(all.Max(static member => member.FindNumber(SharedSettings.BcryptCost)) ?? 0, PeerBcryptCostMax);
         BackupRetention = all.Max(static member => member.FindTime(SharedSettings.BackupRetention)) ?? TimeSpan.Zero;
+        BackupKeep = all.Aggregate(default(KeepRule), static (most, member) => most.Extend(member.KeepRule));
         CheckpointsLeases = all.Any(static member => member.CheckpointsLeases);
         PeriodicCheckInterval = all.Min(static member => member.FindTime(SharedSettings.PeriodicCheck));
         CompactionCheckInterval = all.Min(static member => member.FindTime(SharedSettings.CompactionCheck));
@@ -28,6 +29,9 @@ public sealed class SaferSettings
 
     /// <summary>The longest: what a shorter one deletes does not come back.</summary>
     internal TimeSpan BackupRetention { get; }
+
+    /// <summary>The highest number of each kind, for the same reason.</summary>
+    internal KeepRule BackupKeep { get; }
 
     internal bool CheckpointsLeases { get; }
 

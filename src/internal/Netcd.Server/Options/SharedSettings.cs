@@ -16,6 +16,7 @@ public sealed record SharedSettings(ImmutableSortedDictionary<string, string> Va
     public const string LimitsFile = "client-limits-file";
 
     internal const string BackupRetention = "backup-retention";
+    internal const string BackupKeep = "backup-keep";
     internal const string PeriodicCheck = "corrupt-check-time";
     internal const string CompactionCheck = "compact-hash-check-time";
 
@@ -33,6 +34,8 @@ public sealed record SharedSettings(ImmutableSortedDictionary<string, string> Va
     internal bool HasBackup => Values.GetValueOrDefault(BackupUrl, None) != None;
 
     internal bool EncryptsBackup => Values.GetValueOrDefault(BackupKey, None) != None;
+
+    internal KeepRule KeepRule => KeepRule.Parse(Values.GetValueOrDefault(BackupKeep, None)) ?? default;
 
     internal bool CheckpointsLeases => Values.GetValueOrDefault(LeaseCheckpoint) == Format(isOn: true);
 
@@ -99,6 +102,7 @@ public sealed record SharedSettings(ImmutableSortedDictionary<string, string> Va
         {
             values[BackupKey] = backupKeyId is null ? None : $"key {backupKeyId}";
             values[BackupRetention] = Format(archive.Retention);
+            values[BackupKeep] = $"{archive.Keep}";
         }
 
         return new SharedSettings(values.ToImmutable());

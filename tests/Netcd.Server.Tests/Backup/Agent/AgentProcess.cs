@@ -80,6 +80,11 @@ internal sealed class AgentProcess : IMemberThreads, IObjectStore, IFileSystem
 
     bool IObjectStore.TryCreate(string name, ReadOnlyMemory<byte> content)
     {
+        if (_world.RefusedFolder is { } refused && name.StartsWith(refused, StringComparison.Ordinal))
+        {
+            throw new IOException("Access is denied.");
+        }
+
         var isNew = Objects.TryAdd(name, content.ToArray());
         return _world.LosesResponses && _world.Random.OneIn(10) ? throw new IOException("The response was lost.") : isNew;
     }

@@ -59,6 +59,9 @@ internal sealed class AgentWorld : IDisposable
 
     public bool RefusesDeletions { get; set; }
 
+    /// <summary>The start of the names that cannot be uploaded.</summary>
+    public string? RefusedFolder { get; set; }
+
     public bool LosesResponses { get; set; }
 
     /// <summary>Called after each step of time.</summary>

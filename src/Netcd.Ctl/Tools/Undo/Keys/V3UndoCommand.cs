@@ -31,7 +31,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
         await source.OpenAsync(_report);
         await source.MoveToAsync(pointInTime, revision);
         await UndoChecks.RequireOwnAsync(call, source, client, prefix, _report);
-        if (pointInTime == new PointInTime())
+        if (pointInTime == new PointInTime() && source is SnapshotSource)
         {
             _report.Note("Note: this takes the end of the snapshot, so what was deleted before it was saved does not come back. For that, "
                 + "give --revision; \"netcdctl archive changes\" helps to find it.");
@@ -172,9 +172,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
             _report.Refuse(ExitCode.BadArguments, $"this would {summary}. If that is meant, add --yes.");
         }
 
-        console.Errors.Write($"This will {summary}. Go on? [y/N] ");
-        console.Errors.Flush();
-        return console.ReadInputLine().Trim().ToUpperInvariant() is "Y" or "YES"
+        return console.Confirm($"This will {summary}.")
             ? revives
             : throw new CommandException(ExitCode.BadArguments, "Nothing was changed.");
 

@@ -22,7 +22,7 @@ internal sealed partial class UndoSteps(Invocation call, string prefix)
     ];
 
     private static readonly string[] SourceFlags =
-        ["backup-url", "backup-key-file", "history", "include-deleted", "snapshot", "skip-hash-check", "other-cluster"];
+        ["backup-url", "backup-key-file", "history", "kept", "include-deleted", "snapshot", "skip-hash-check", "other-cluster"];
 
     private readonly List<string> _lines = [];
 

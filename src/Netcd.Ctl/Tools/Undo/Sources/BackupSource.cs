@@ -19,7 +19,9 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client)
     private ArchiveSpan? _span;
     private ArchiveReplay? _replay;
 
-    public override string Name => "the backup";
+    public override string Name => IsCurrent ? "the backup" : "the kept point";
+
+    public override bool IsCurrent => session.Kept is null;
 
     private ArchiveSpan Span => _span ?? throw new InvalidOperationException("The backup is at no point in time.");
 

@@ -62,7 +62,8 @@ internal abstract class UndoSource : IDisposable
     }
 
     /// <summary>An empty URL, as from an unset variable, must not choose another source.</summary>
-    public static bool NamesBackup(Invocation call) => ArchiveFlags.Source.FirstOrDefault(flag => call.Flags.IsGiven(flag.Name)) switch
+    public static bool NamesBackup(Invocation call) => ArchiveFlags.Source.Append(ArchiveFlags.Kept)
+        .FirstOrDefault(flag => call.Flags.Find(flag.Name) is not null && call.Flags.IsGiven(flag.Name)) switch
     {
         null => false,
         var flag when call.Flags.IsGiven("snapshot") => throw ArchiveFlags.Error($"--snapshot cannot be combined with --{flag.Name}"),

@@ -4,5 +4,5 @@ namespace Netcd.Server.Backup.Archive;
 public sealed class ArchiveException(string message) : IOException(message)
 {
     /// <summary>Whether the object is intact, and was sealed with another key or with none.</summary>
-    internal bool HasOtherKey { get; init; }
+    public bool HasOtherKey { get; internal init; }
 }

@@ -3,7 +3,9 @@ using Netcd.Disk;
 using Netcd.Disk.Objects;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
+using Netcd.Mvcc.Commands;
 using Netcd.Raft.Log;
+using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Cluster;
 using Netcd.Store.V2;
 using Netcd.Wire;
@@ -23,6 +25,7 @@ public sealed class ArchiveReplay : IDisposable
     private readonly SegmentPath _segments;
     private readonly RollbackTimes _rollbacks;
     private readonly EntryMark _baseMark;
+    private readonly long _leaseTtlSecondsMin;
     private Stack<LogSegmentName> _path = [];
     private ChainHead _head;
     private LogSegment? _segment;
@@ -39,6 +42,7 @@ public sealed class ArchiveReplay : IDisposable
         _segments = new SegmentPath(archive, span.Chain);
         _rollbacks = new RollbackTimes(archive, span.Chain);
         _baseMark = manifest.Point.Mark;
+        _leaseTtlSecondsMin = manifest.LeaseTtlSecondsMin;
         _head = manifest.Head;
         Point = span.Clocks.Correct(manifest.Point);
         _replay = LogReplay.Open(near, ReadParts(0, manifest.V2Parts), WriteBackend, manifest.LeaseTtlSecondsMin);
@@ -201,6 +205,13 @@ public sealed class ArchiveReplay : IDisposable
     {
         _ownsStores = false;
         return _replay;
+    }
+
+    /// <summary>Freezes both stores for a new base, and gives the least TTL for its manifest. Do not move on while it is read.</summary>
+    internal (BaseImage Image, long LeaseTtlSecondsMin) Freeze()
+    {
+        var last = new ArchivedEntry(new Entry { Type = EntryType.Normal, Id = Point.Id }, Point, ApplyRules.None);
+        return (BaseImage.Of(_replay.State, Point.Id, last), _leaseTtlSecondsMin);
     }
 
     private Version? StorageVersion => _replay.State.Cluster.View is { Features.HasStorageVersion: true } view ? view.ParsedVersion : null;

@@ -11,6 +11,12 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
     /// <summary>Whether a backup agent has written it, which learns of users and roles only from snapshots.</summary>
     public bool IsByAgent => Bases[0].Index >= Agent.AgentTurn.FirstIndex;
 
+    /// <inheritdoc cref="BaseName.KeptAs"/>
+    public string? KeptAs => Bases[0].KeptAs;
+
+    /// <summary>Whether its last write was timed by a clock that is not believed, so that it may be much older.</summary>
+    public bool EndsInDoubt => Clocks.Doubts(Last.Id.Index);
+
     /// <summary>When its timeline began. Unlike <see cref="First"/>, the retention does not move that.</summary>
     public DateTimeOffset HistoryStart { get; private init; }
 
@@ -50,6 +56,21 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
         }
 
         return spans;
+    }
+
+    /// <summary>Reads a kept point, as a span that ends where it begins.</summary>
+    /// <exception cref="ArchiveException">Its manifest cannot be used.</exception>
+    public static ArchiveSpan ReadKept(ArchiveStore archive, BaseName kept)
+    {
+        var manifest = archive.ReadManifest(kept);
+        var clocks = new TimelineClocks(manifest.Head.Clocks, archive.NowMs);
+        var point = clocks.Correct(manifest.Point);
+        return new ArchiveSpan([kept], point, point)
+        {
+            HistoryStart = DateTimeOffset.FromUnixTimeMilliseconds(manifest.HistoryStartMs),
+            End = manifest.Head,
+            Clocks = clocks,
+        };
     }
 
     /// <summary>Reads the spans of another timeline. There are none if it has another key.</summary>

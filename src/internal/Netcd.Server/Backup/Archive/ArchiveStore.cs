@@ -13,6 +13,7 @@ public sealed class ArchiveStore : IDisposable
     internal const string LogFolder = "log/";
     internal const string ClaimFolder = "writers/";
     internal const string ProbeFolder = "probes/";
+    internal const string KeptFolder = "kept/";
 
     /// <summary>Two writers of one cluster cut the log differently, so the end may have a lower number than a base's head.</summary>
     private const int NumberMargin = 100;
@@ -42,18 +43,10 @@ public sealed class ArchiveStore : IDisposable
     public static ArchiveStore Open(ArchiveOptions options) => Open(options, TimeProvider.System);
 
     /// <summary>Lists the complete bases, in the order of their chains' starts and then of their indexes. A clone's are left out.</summary>
-    public IReadOnlyList<BaseName> ListBases()
-    {
-        var bases = ListAllBases();
-        var voids = bases.Count == 0 ? [] : ListClaims(ClaimFolder).Where(static claim => claim.IsVoid).ToList();
-        return [.. bases.Where(name => !IsVoid(name))];
+    public IReadOnlyList<BaseName> ListBases() => WithoutVoid(ListAllBases());
 
-        // A writer's bases have at least the entry of its claim, so few manifests are read.
-        bool IsVoid(BaseName name) =>
-            voids.FindAll(claim => claim.History == name.Chain.History && claim.Latest.Index <= name.Index) is [_, ..] suspects
-            && FindUsable([name], onFault: static _ => { }) is var (_, manifest)
-            && suspects.Exists(claim => claim.Writer == manifest.Writer);
-    }
+    /// <summary>Lists the complete kept points, in the order in which they were taken. A clone's are left out.</summary>
+    public IReadOnlyList<BaseName> ListKept() => WithoutVoid(ListAllKept());
 
     /// <summary>Returns those of some bases that are in clear text although this reader has a key. A chain has one key.</summary>
     public IReadOnlyList<BaseName> ListClearBases(IEnumerable<BaseName> bases)
@@ -75,8 +68,8 @@ public sealed class ArchiveStore : IDisposable
         }
     }
 
-    /// <summary>Adds up the stored size of a timeline's bases and segments.</summary>
-    public long MeasureBytes(ChainName timeline) => new[] { BaseFolder, PartFolder, LogFolder }
+    /// <summary>Adds up the stored size of a timeline's bases, segments and kept points.</summary>
+    public long MeasureBytes(ChainName timeline) => new[] { BaseFolder, PartFolder, LogFolder, KeptFolder }
         .SelectMany(folder => Objects.Scan(folder, after: ""))
         .Where(found => found.Name.Contains($"/{timeline.Cluster:x16}-{timeline.TimelineId}-", StringComparison.Ordinal))
         .Sum(static found => found.Bytes);
@@ -106,6 +99,9 @@ public sealed class ArchiveStore : IDisposable
         .. Objects.List(BaseFolder, after: "").Select(BaseName.Parse).OfType<BaseName>().Where(static name => !VersionMarker.Is(name))
             .OrderBy(static name => (name.Chain.StartMs, name.Index, name.TakenMs)),
     ];
+
+    internal IReadOnlyList<BaseName> ListAllKept() =>
+        [.. Objects.List(KeptFolder + BaseFolder, after: "").Select(BaseName.Parse).OfType<BaseName>().OrderBy(static one => one.TakenMs)];
 
     internal List<WriterClaim> ListClaims(string folder) =>
         [.. Objects.List(folder, after: "").Select(WriterClaim.Parse).OfType<WriterClaim>()];
@@ -241,6 +237,18 @@ public sealed class ArchiveStore : IDisposable
         using var output = new BinaryWriter(content);
         write(output);
         return Seal(name, content.GetBuffer().AsSpan(0, (int)content.Length));
+    }
+
+    private IReadOnlyList<BaseName> WithoutVoid(IReadOnlyList<BaseName> bases)
+    {
+        var voids = bases.Count == 0 ? [] : ListClaims(ClaimFolder).Where(static claim => claim.IsVoid).ToList();
+        return [.. bases.Where(name => !IsVoid(name))];
+
+        // A writer's bases have at least the entry of its claim, so few manifests are read.
+        bool IsVoid(BaseName name) =>
+            voids.FindAll(claim => claim.History == name.Chain.History && claim.Latest.Index <= name.Index) is [_, ..] suspects
+            && FindUsable([name], onFault: static _ => { }) is var (_, manifest)
+            && suspects.Exists(claim => claim.Writer == manifest.Writer);
     }
 
     private static ObjectSeal ReadSeal(ArchiveOptions options) =>

@@ -6,19 +6,28 @@ namespace Netcd.Server.Backup.Archive;
 /// <param name="TakenMs">When it was taken, in Unix time.</param>
 public readonly record struct BaseName(ChainName Chain, ulong Index, long TakenMs)
 {
-    internal string ManifestName => $"{ArchiveStore.BaseFolder}{this}";
+    /// <summary>The name of the kept point that it is; null for a base of a chain. No segment follows a kept point.</summary>
+    public string? KeptAs { get; init; }
 
-    internal string PartFolder => $"{ArchiveStore.PartFolder}{this}/";
+    internal string ManifestName => $"{Root}{ArchiveStore.BaseFolder}{this}";
 
-    public override string ToString() => $"{Chain}-{Index:x16}-{TakenMs:x16}";
+    internal string PartFolder => $"{Root}{ArchiveStore.PartFolder}{this}/";
+
+    private string Root => KeptAs is null ? "" : ArchiveStore.KeptFolder;
+
+    public override string ToString() => $"{Chain}-{Index:x16}-{TakenMs:x16}{(KeptAs is null ? "" : $"={KeptAs}")}";
 
     internal string PartName(int number) => $"{PartFolder}{number:x8}";
 
     /// <summary>Parses the name of a manifest or a part. Returns null for any other.</summary>
-    internal static BaseName? Parse(string name) =>
-        ChainName.ReadNumbers(name) is [var cluster, var timeline, var start, var index, var taken, .. var rest]
-            && new BaseName(new ChainName(cluster, (uint)timeline, (long)start), index, (long)taken) is var parsed
+    internal static BaseName? Parse(string name)
+    {
+        var keptAs = name.Split('=') is [_, var tail] ? tail.Split('/')[0] : null;
+        return ChainName.ReadNumbers(name.Replace($"={keptAs}", "", StringComparison.Ordinal))
+                is [var cluster, var timeline, var start, var index, var taken, .. var rest]
+            && new BaseName(new ChainName(cluster, (uint)timeline, (long)start), index, (long)taken) { KeptAs = keptAs } is var parsed
             && name == (rest is [var number] ? parsed.PartName((int)number) : parsed.ManifestName)
             ? parsed
             : null;
+    }
 }

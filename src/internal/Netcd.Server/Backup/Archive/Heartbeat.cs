@@ -60,6 +60,11 @@ public sealed record Heartbeat(ChainName Chain, ulong Index, long TimeMs)
     internal static IEnumerable<string> ListReplaced(ArchiveStore archive, ChainName chain, long beforeMs) =>
         List(archive, chain.Cluster, sinceMs: 0).Where(name => IsOf(chain, name)).SkipLast(1).Where(name => TimeOf(name) < beforeMs);
 
+    /// <summary>Lists all of a timeline with their times, which needs no key.</summary>
+    internal static IEnumerable<(string Name, long TimeMs)> ListAll(ArchiveStore archive, string timeline) => archive.Objects
+        .List(Folder, after: "").Where(name => name.EndsWith($"-{timeline}", StringComparison.Ordinal))
+        .Select(static name => (name, TimeOf(name)));
+
     /// <summary>Stores it, and deletes the one before it if the object store allows that. It blocks.</summary>
     internal void Store(ArchiveStore archive, Heartbeat? previous)
     {

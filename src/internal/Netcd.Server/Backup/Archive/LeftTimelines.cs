@@ -53,6 +53,17 @@ public sealed class LeftTimelines(ArchiveStore archive)
         .Where(static name => name.EndsWith(DismissedSuffix, StringComparison.Ordinal))
         .Select(static name => name[(name.LastIndexOf('/') + 1)..^DismissedSuffix.Length]).ToHashSet();
 
+    /// <summary>Lists the notes by and about a timeline that is to be deleted. What it has dismissed stays dismissed.</summary>
+    internal IEnumerable<string> HandOver(string timeline)
+    {
+        foreach (var note in ListNotes(timeline).Where(static note => note.EndsWith(DismissedSuffix, StringComparison.Ordinal)))
+        {
+            Dismiss(note[..^DismissedSuffix.Length]);
+        }
+
+        return archive.Objects.List(Folder, after: "").Where(name => name.Contains($"/{timeline}", StringComparison.Ordinal));
+    }
+
     /// <summary>A bucket with a retention policy may refuse a second upload.</summary>
     internal void Add(string timeline, IReadOnlyList<string> notes)
     {

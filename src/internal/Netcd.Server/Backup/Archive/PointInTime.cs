@@ -61,6 +61,11 @@ public sealed record PointInTime
     /// <exception cref="ArchiveException">There is none. The message names the nearest points in time.</exception>
     public ArchiveSpan FindIn(IReadOnlyList<ArchiveSpan> timeline)
     {
+        if (timeline is [{ KeptAs: { } name } kept] && (Time is not null || IsBefore(kept.Last) || Revision > kept.Last.Revision))
+        {
+            throw new ArchiveException($"The kept point {name} is only {kept.Last}, and says nothing of {this}. Leave out that flag.");
+        }
+
         var count = timeline.TakeWhile(span => !IsBefore(span.First)).Count();
         if (count == 0)
         {

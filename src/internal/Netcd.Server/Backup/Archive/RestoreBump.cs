@@ -11,9 +11,12 @@ public static class RestoreBump
     public static ulong Of(ArchiveStore archive, IReadOnlyList<ArchiveSpan> timeline, ArchivePoint point, ulong margin)
     {
         var spans = archive.ListBases().GroupBy(static name => name.Chain.TimelineId)
-            .Where(other => other.Key != timeline[0].Chain.TimelineId)
+            .Where(other => other.Key != timeline[0].Chain.TimelineId || timeline[0].KeptAs is not null)
             .SelectMany(other => ArchiveSpan.TryRead(archive, [other.Last()])).Concat(timeline);
-        return Of(point, spans.Select(static span => span.Last), margin);
+        var kept = archive.ListKept().GroupBy(static name => name.Chain.History) // They outlive their timeline.
+            .Select(points => archive.FindUsable(points.OrderByDescending(static name => name.Index), onFault: static _ => { }))
+            .Select(static found => found?.Manifest.Point).OfType<ArchivePoint>();
+        return Of(point, spans.Select(static span => span.Last).Concat(kept), margin);
     }
 
     /// <summary>Returns the margin, plus the distance from the restored point to the highest of these.</summary>

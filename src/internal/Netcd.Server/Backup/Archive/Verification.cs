@@ -41,6 +41,8 @@ public sealed record Verification(bool IsByAgent, DateTimeOffset Time, TimeSpan 
             .Where(other => other != name && other.EndsWith(SuffixOf(IsByAgent), StringComparison.Ordinal)));
     }
 
+    internal static string FolderOf(string timeline) => $"{Folder}{timeline}/";
+
     /// <summary>One that is damaged, or has a former key, proves nothing.</summary>
     private static Verification? TryRead(ArchiveStore archive, string name, bool isByAgent)
     {
@@ -55,8 +57,6 @@ public sealed record Verification(bool IsByAgent, DateTimeOffset Time, TimeSpan 
             return null;
         }
     }
-
-    private static string FolderOf(string timeline) => $"{Folder}{timeline}/";
 
     private static string SuffixOf(bool isByAgent) => isByAgent ? ".agent" : ".command";
 }

@@ -1,7 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Netcd.Disk.Backend;
 using Netcd.Mvcc;
-using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Values;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Logging;
@@ -48,22 +46,16 @@ internal sealed class BaseWriter(
         Invariant.Holds(image.Index >= image.Last.Entry.Index);
         var last = image.Last.NotBefore(head.Last.TimeMs);
         var name = new BaseName(chain.Name, image.Index, nowMs);
-        var parts = 0;
-        var bytes = 0L;
-        var output = new ChunkWriter(BaseManifest.PartBytes, part =>
+        var manifest = image.WriteParts(
+            (number, part) => upload.Add(name.PartName(number), part.Span, IsUrgent()), buckets => pacer.Pace(buckets, IsUrgent),
+            cancellationToken);
+        return (name, manifest with
         {
-            upload.Add(name.PartName(parts++), part.Span, isUrgent: pin.IsAwaited);
-            bytes += part.Length;
+            Point = last.Point,
+            Head = head with { Clocks = head.ClocksWith(last) },
+            LeaseTtlSecondsMin = leaseTtlSecondsMin,
+            HistoryStartMs = chain.HistoryStartMs,
         });
-        image.State.WriteTo(output);
-        output.Flush();
-        var v2Parts = parts;
-        var buckets = image.State.Buckets.Where(static bucket => bucket.Name != MvccBuckets.Tokens);
-        SnapshotBackend.Write(image.Index, image.Cluster, pacer.Pace(buckets, IsUrgent), output);
-        output.Flush();
-        var hash = StateHashes.OfState(image.V2Roots, pacer.Pace(image.State.ReplicatedBuckets, IsUrgent), cancellationToken);
-        head = head with { Clocks = head.ClocksWith(last) };
-        return (name, new BaseManifest(last.Point, head, v2Parts, parts, bytes, leaseTtlSecondsMin, hash, chain.HistoryStartMs));
 
         bool IsUrgent() => pin.IsAwaited;
     }

@@ -1,12 +1,13 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Keeping;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Backup.Archiving;
 
-/// <summary>Writes the bases of one writer's chain and deletes what has expired, one job at a time, beside the segments.</summary>
+/// <summary>Writes one writer's bases and kept points, and deletes what has expired, one job at a time, beside the segments.</summary>
 internal sealed class ChainUpkeep : IDisposable
 {
     /// <summary>A base is due when the log after the last is as large as that, and as this.</summary>
@@ -15,6 +16,7 @@ internal sealed class ChainUpkeep : IDisposable
     private const int LaterBaseRetryFactor = 30;
 
     private static readonly TimeSpan BaseAgeMax = TimeSpan.FromDays(1);
+    private static readonly TimeSpan KeepRetryDelay = TimeSpan.FromMinutes(5);
 
     private readonly ChainWriter _writer;
     private readonly ArchiveStore _archive;
@@ -29,8 +31,12 @@ internal sealed class ChainUpkeep : IDisposable
     private readonly Deadline _retry;
     private readonly Deadline _retention;
     private readonly Deadline _count;
+    private readonly Deadline _keep;
     private Task<(BaseName Name, BaseManifest Manifest)>? _base;
-    private Task? _chore; // A deletion or a count.
+    private Task? _chore; // A deletion, a count, or the keeping of a point.
+    private bool _isKeeping;
+    private string? _baseFailure;
+    private volatile string? _keepFailure;
     private volatile int _clearBases;
 
     public ChainUpkeep(
@@ -43,7 +49,12 @@ internal sealed class ChainUpkeep : IDisposable
         _retry = new Deadline(time);
         _retention = new Deadline(time);
         _count = new Deadline(time);
+        _keep = new Deadline(time);
+        ReadKeepRule = () => options.Keep;
     }
+
+    /// <summary>Returns the rule that holds now. Without one, no kept point is deleted either: the flag may have been forgotten.</summary>
+    public Func<KeepRule> ReadKeepRule { get; init; }
 
     /// <inheritdoc cref="ArchiveStatus.ClearBases"/>
     public int ClearBases => _clearBases;
@@ -51,11 +62,11 @@ internal sealed class ChainUpkeep : IDisposable
     /// <summary>Whether the last job has failed.</summary>
     public bool HasFailed { get; private set; }
 
-    /// <summary>Why the last base has failed; null if it has not.</summary>
-    public string? BaseFailure { get; private set; }
+    /// <summary>Why the last base or kept point has failed; null if neither has.</summary>
+    public string? BaseFailure => _baseFailure ?? _keepFailure;
 
     /// <summary>Whether it runs a job that is of use even if the chain ends here: a first base, or a deletion.</summary>
-    public bool IsNeeded => _chore is not null || (_base is not null && Chain.Base is null);
+    public bool IsNeeded => (_chore is not null && !_isKeeping) || (_base is not null && Chain.Base is null);
 
     /// <summary>The job that runs, or a completed task.</summary>
     public Task Job => _base ?? _chore ?? Task.CompletedTask;
@@ -85,6 +96,13 @@ internal sealed class ChainUpkeep : IDisposable
             _retention.Set(ArchiveRetention.Interval);
             _chore = _threads.Run(() => retention.Run(_readRetention(), _writer.Claim.Latest.Index));
         }
+        else if (mayStartBase && mayDelete && _keep.IsDue && Chain.Base is var (name, manifest)
+            && ReadKeepRule() is { KeepsAny: true } rule)
+        {
+            var points = new PeriodicPoints(_archive, _abandon.Token);
+            _isKeeping = true;
+            _chore = _threads.Run(() => Keep(points, rule, name, manifest));
+        }
         else if (mayStartBase && _archive.KeyId is not null && _count.IsDue)
         {
             var own = Chain.Name;
@@ -103,8 +121,9 @@ internal sealed class ChainUpkeep : IDisposable
 
         _base = null;
         _chore = null;
+        _isKeeping = false;
         HasFailed = !job.IsCompletedSuccessfully;
-        BaseFailure = saving is null ? BaseFailure : saving.Exception?.GetBaseException().Message;
+        _baseFailure = saving is null ? _baseFailure : saving.Exception?.GetBaseException().Message;
         if (HasFailed)
         {
             _retry.Set(_options.UploadInterval * (Chain.Base is null ? 1 : LaterBaseRetryFactor));
@@ -134,11 +153,33 @@ internal sealed class ChainUpkeep : IDisposable
         _count.Set(_clearBases > 0 ? TimeSpan.FromMinutes(1) : ArchiveRetention.Interval);
     }
 
+    /// <summary>Its failure holds up neither segments nor bases.</summary>
+    private void Keep(PeriodicPoints points, KeepRule rule, BaseName newest, BaseManifest manifest)
+    {
+        try
+        {
+            if (points.Tend(rule, newest, manifest) is { KeptAs: { } name })
+            {
+                MemberLog.ArchivePointKept(_logger, name, manifest.Point.Revision);
+            }
+
+            _keepFailure = null;
+            _keep.Set(ArchiveRetention.Interval);
+        }
+        catch (IOException failure)
+        {
+            MemberLog.ArchivePointNotKept(_logger, failure.Message);
+            _keepFailure = $"a point of --backup-keep was not stored: {failure.Message}";
+            _keep.Set(KeepRetryDelay);
+        }
+    }
+
     private bool OnBaseSaved((BaseName Name, BaseManifest Manifest) saved)
     {
         var gap = Chain.Base is null ? Chain.Gap : null;
         Chain.Base = saved;
         _retention.Set(TimeSpan.Zero);
+        _keep.Set(TimeSpan.Zero);
         if (gap is var (from, reason))
         {
             MemberLog.ArchiveGap(_logger, $"{from}", $"{saved.Manifest.Point}", reason);
@@ -153,5 +194,6 @@ internal sealed class ChainUpkeep : IDisposable
         || (Chain.Head.Last.Id.Index > name.Index
             && (Chain.Head.Segments - manifest.Head.Segments >= _options.SegmentsPerBase
                 || Chain.Head.LogBytes - manifest.Head.LogBytes >= Math.Max(LogBytesPerBaseMin, manifest.Bytes)
+                || (KeepRule.DayOf(nowMs) != KeepRule.DayOf(name.TakenMs) && ReadKeepRule().KeepsAny)
                 || Math.Abs(nowMs - name.TakenMs) >= Math.Min(BaseAgeMax.TotalMilliseconds, _options.Retention.TotalMilliseconds / 2)));
 }

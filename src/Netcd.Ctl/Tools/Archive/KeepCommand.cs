@@ -1,0 +1,59 @@
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Tools.Recovery;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Keeping;
+
+namespace Netcd.Ctl.Tools.Archive;
+
+/// <summary><c>archive keep</c>: restores a point in time, and stores the result under a name. It needs no cluster.</summary>
+internal static class KeepCommand
+{
+    public static Command Command { get; } = new("keep", "keep the latest point in time, or an earlier one, until it is deleted")
+    {
+        Arguments = "<name>",
+        IsEtcdctlCommand = false,
+        Flags = [.. ArchiveFlags.Source, .. ArchiveFlags.PointInTime],
+        Activity = "keeping a point",
+        Run = RunAsync,
+    };
+
+    private static Task<int> RunAsync(Invocation call)
+    {
+        var (name, pointInTime) = (call.Argument(index: 0, "a name is required"), ArchiveFlags.PointInTimeOf(call));
+        ArchiveFlags.RefuseDeleted(call);
+        return !KeptPoints.IsValidName(name)
+            ? throw ArchiveFlags.Error($"the name of a kept point has {KeptPoints.NameRule}")
+            : ArchiveSession.RunAsync(call, session => Task.FromResult(Keep(call, session, name, pointInTime)));
+    }
+
+    private static int Keep(Invocation call, ArchiveSession session, string name, PointInTime pointInTime)
+    {
+        var points = new KeptPoints(session.Store);
+        if (points.ListObjects(name).Count > 0)
+        {
+            throw ArchiveFlags.Error(
+                $"the backup has a kept point {name}, or the start of one. Choose another name, or run "
+                    + $"\"netcdctl archive delete --kept {name}\" first");
+        }
+
+        // Who keeps a point before an upgrade relies on its being today's.
+        var timeline = session.ReadHistory();
+        var span = pointInTime.FindVouchedIn(session.Store, timeline);
+        var state = new BackupState(timeline, Heartbeat.Read(session.Store, span), Verification: null, [], call.Clock.GetUtcNow());
+        if (!pointInTime.IsChosen && !state.IsCurrent)
+        {
+            throw ArchiveFlags.Error(
+                $"the backup is not current: it is complete only until {state.End}. To keep that moment, give --at {state.End.TimeText}");
+        }
+
+        using var replay = session.Replay(span, pointInTime, ArchiveSession.ScratchFolder);
+        var kept = KeptPointState.Read(session.Store, points.Add(name, span, replay));
+        if (kept.Fault is { } fault)
+        {
+            throw fault;
+        }
+
+        ResultPrinter.Print(call, $"Kept {kept}.", kept.Write);
+        return ExitCode.Success;
+    }
+}

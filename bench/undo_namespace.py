@@ -6,6 +6,7 @@ import base64
 import http.client
 import json
 import os
+import re
 import subprocess
 import tempfile
 import time
@@ -75,7 +76,7 @@ def wait_for_member() -> None:
 def wait_for_backup(netcdctl: Path, backup: str, revision: str) -> None:
     for _ in range(600):
         listed = subprocess.run([netcdctl, "archive", "list", "--backup-url", backup], capture_output=True, text=True).stdout
-        if f"(revision {revision}," in listed:
+        if re.search(rf"\(revision {revision}\b", listed):
             return
         time.sleep(0.5)
     raise TimeoutError(f"the backup does not get to revision {revision}")

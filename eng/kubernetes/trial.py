@@ -80,6 +80,7 @@ def prove(machines: list[Machine]) -> None:
     wait_until("a new base", lambda: "base" in trial.shell("netcdctl archive list --backup-url /mnt/netcd-backup || true"))
     trial.wait_for_report()
     load.finish()
+    machines[0].restarted_pods = ("kube-controller-manager",)  # undo takes its lease.
     undo_a_namespace(api, trial)
     trial.shell("netcdctl trial end\nnetcdctl archive verify --backup-url /mnt/netcd-backup")
     require(trial.shell("etcdctl member list") == before, "the members are not as before the trial")

@@ -49,7 +49,8 @@ internal sealed class SimulatedBucket(Timeline timeline, SimulationRandom random
         var exists = _objects.TryGetValue(name, out var stored);
         var isProbe = name.StartsWith(ArchiveStore.ProbeFolder, StringComparison.Ordinal); // A clone's may have the same name.
         var isVoid = WriterClaim.Parse(name) is { IsVoid: true }; // Two leaders may each encrypt it. It is empty, and only its name counts.
-        if (exists && !isProbe && !isVoid && !content.AsSpan().SequenceEqual(stored))
+        var isHeartbeat = name.StartsWith(Heartbeat.Folder, StringComparison.Ordinal); // Either of two for the same time is true.
+        if (exists && !isProbe && !isVoid && !isHeartbeat && !content.AsSpan().SequenceEqual(stored))
         {
             _overwritten ??= name;
         }

@@ -9,7 +9,8 @@ public sealed record Heartbeat(ChainName Chain, ulong Index, long TimeMs)
     /// <summary>With its upload, the backup then vouches for all but the last minute.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(45);
 
-    private const string Folder = "heartbeats/";
+    internal const string Folder = "heartbeats/";
+
     private const long RecentMs = 10 * 60_000;
 
     /// <summary>When the users and roles were last known to be those of the cluster.</summary>

@@ -17,6 +17,8 @@ namespace Netcd.Agent;
 /// </remarks>
 internal sealed class EtcdConnection : IEtcdConnection
 {
+    private const long RevisionWithoutUsers = 1;
+
     /// <summary>A larger response of the watch is read from a snapshot instead.</summary>
     private const int MessageBytesMax = 64 * 1024 * 1024;
 
@@ -82,8 +84,11 @@ internal sealed class EtcdConnection : IEtcdConnection
     {
         if (await _metrics!.ReadAuthRevisionAsync(_last!.Url, cancellationToken) is { } revision) // A read has come first.
         {
-            // Turning authentication off raises the revision. So etcd is seldom asked while it is on, when it would log a failed login.
-            var isEnabled = last == new UsersVersion(revision, IsEnabled: true) || await IsAuthEnabledAsync(cancellationToken);
+            // Authentication needs a user, and turning it off raises the revision. So etcd is asked only while it has users in vain.
+            // A refused login comes last, since etcd's usual alerts count it.
+            var isEnabled = revision > RevisionWithoutUsers && (last == new UsersVersion(revision, IsEnabled: true) || (mayUseLog
+                ? (await CallAsync(_client.Auth.StatusAsync, cancellationToken)).Enabled
+                : await IsAuthEnabledAsync(cancellationToken)));
             return new UsersVersion(revision, isEnabled);
         }
 

@@ -195,6 +195,7 @@ public sealed class BackupFaultTests : IDisposable
         var duringDrill = original.ReadSpans()[^1].Last.Time;
         Assert.NotEqual(own, Choose(new()));
 
+        new LeftTimelines(original.Store).Dismiss(own.TimelineId); // The copy does not need it, but it keeps running.
         original.Cluster.Clock.Jump(TimeSpan.FromHours(1));
         await PutAndWaitAsync(original, "later");
 

@@ -6,6 +6,7 @@ namespace Netcd.Server.Backup.Archive;
 public sealed class LeftTimelines(ArchiveStore archive)
 {
     private const string Folder = "left/";
+    private const string EndFolder = "dismissed/";
     private const string DismissedSuffix = ".dismissed";
 
     /// <summary>Returns the timelines that have a note by this one, and that still exist.</summary>
@@ -41,27 +42,42 @@ public sealed class LeftTimelines(ArchiveStore archive)
     /// <summary>Records that none of today's timelines needs the writes of this one. It deletes nothing.</summary>
     public void Dismiss(string timeline)
     {
-        var writing = archive.ListClaims(ArchiveStore.ClaimFolder).Select(static claim => $"{claim.History:x8}");
-        foreach (var other in archive.ListAllBases().Select(static name => name.Chain.TimelineId).Union(writing).Except([timeline]))
-        {
-            Add(other, [timeline + DismissedSuffix]);
-        }
+        AddDismissals(timeline);
+        GiveUp(timeline);
     }
 
-    /// <summary>Returns the timelines that a person has dismissed.</summary>
-    public IReadOnlySet<string> ListDismissed() => archive.Objects.List(Folder, after: "")
-        .Where(static name => name.EndsWith(DismissedSuffix, StringComparison.Ordinal))
-        .Select(static name => name[(name.LastIndexOf('/') + 1)..^DismissedSuffix.Length]).ToHashSet();
+    /// <summary>Returns the timelines that a person has given up, and that have not run since.</summary>
+    /// <remarks>A test copy does not need the original's writes, but that must not make a restore prefer the copy.</remarks>
+    public IReadOnlySet<string> ListDismissed()
+    {
+        var activity = new TimelineActivity(archive);
+        var ends = archive.Objects.List(EndFolder, after: "");
+        return activity.Bases.Select(static name => name.Chain.TimelineId).Distinct()
+            .Where(timeline => ends.LastOrDefault(name => name.StartsWith($"{EndFolder}{timeline}/", StringComparison.Ordinal)) is { } end
+                && string.CompareOrdinal(EndName(timeline, activity.FindLastMs(timeline) ?? 0), end) <= 0)
+            .ToHashSet();
+    }
+
+    /// <summary>Records that a timeline need not be restored, as far as it has got.</summary>
+    internal void GiveUp(string timeline)
+    {
+        if (new TimelineActivity(archive).FindLastMs(timeline) is { } lastMs && EndName(timeline, lastMs) is var name
+            && !archive.Objects.List(EndFolder, after: "").Contains(name))
+        {
+            archive.Objects.TryCreate(name, archive.Seal(name, content: []));
+        }
+    }
 
     /// <summary>Lists the notes by and about a timeline that is to be deleted. What it has dismissed stays dismissed.</summary>
     internal IEnumerable<string> HandOver(string timeline)
     {
         foreach (var note in ListNotes(timeline).Where(static note => note.EndsWith(DismissedSuffix, StringComparison.Ordinal)))
         {
-            Dismiss(note[..^DismissedSuffix.Length]);
+            AddDismissals(note[..^DismissedSuffix.Length]);
         }
 
-        return archive.Objects.List(Folder, after: "").Where(name => name.Contains($"/{timeline}", StringComparison.Ordinal));
+        return archive.Objects.List(Folder, after: "").Concat(archive.Objects.List(EndFolder, after: ""))
+            .Where(name => name.Contains($"/{timeline}", StringComparison.Ordinal));
     }
 
     /// <summary>A bucket with a retention policy may refuse a second upload.</summary>
@@ -70,6 +86,17 @@ public sealed class LeftTimelines(ArchiveStore archive)
         foreach (var name in notes.Except(notes is [] ? [] : ListNotes(timeline)).Select(note => $"{Folder}{timeline}/{note}"))
         {
             archive.Objects.TryCreate(name, archive.Seal(name, content: []));
+        }
+    }
+
+    private static string EndName(string timeline, long lastMs) => $"{EndFolder}{timeline}/{lastMs:x16}";
+
+    private void AddDismissals(string timeline)
+    {
+        var writing = archive.ListClaims(ArchiveStore.ClaimFolder).Select(static claim => $"{claim.History:x8}");
+        foreach (var other in archive.ListAllBases().Select(static name => name.Chain.TimelineId).Union(writing).Except([timeline]))
+        {
+            Add(other, [timeline + DismissedSuffix]);
         }
     }
 

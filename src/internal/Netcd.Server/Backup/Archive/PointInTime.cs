@@ -44,11 +44,12 @@ public sealed record PointInTime
         }
 
         var newest = ArchiveSpan.Read(archive, kept[^1].Bases);
-        var rivals = kept[..^1].FindAll(older => older.Spans is [.., var end] && end.Last.Time > newest[0].HistoryStart);
+        var rivals = kept[..^1].FindAll(
+            older => older.Spans is [.., var end] && end.VouchedEnd(Heartbeat.Read(archive, end)).Time > newest[0].HistoryStart);
         return rivals is [] ? newest : throw new ArchiveException(
             $"the histories {string.Join(", ", rivals.Select(static one => one.TimelineId))} and {kept[^1].TimelineId} were written at "
-            + "the same time, so one of them is of a copy. \"netcdctl archive list\" shows their times. Give up the copy's with "
-            + "\"netcdctl archive dismiss --history ID\"");
+            + "the same time, so one of them is of a copy. \"netcdctl archive list\" shows their times. Stop the copy, and give up "
+            + "its history with \"netcdctl archive dismiss --history ID\"");
 
         bool BeginsLater(IReadOnlyList<ArchiveSpan> spans) =>
             spans is [var first, ..] && IsBefore(first.First) && Time < first.HistoryStart;

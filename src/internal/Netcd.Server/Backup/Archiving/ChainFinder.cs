@@ -70,6 +70,11 @@ internal sealed class ChainFinder(
 
             var left = new LeftTimelines(archive);
             await threads.Run(() => left.Add(tag.TimelineId, left.Find(tag.TimelineId, timeline.Parent)));
+            if (timeline.Parent is { IsDismissed: true, History: var parent })
+            {
+                await threads.Run(() => left.GiveUp(parent));
+            }
+
             return Start(tag, last, end: null, claims);
         }
 

@@ -24,23 +24,15 @@ public sealed class OldTimeline
     /// <exception cref="ArchiveException">There is none, or it may still be written.</exception>
     public static OldTimeline Find(ArchiveStore archive, string id)
     {
-        var bases = archive.ListBases();
-        var parts = archive.Objects.List(ArchiveStore.PartFolder, after: "").Select(BaseName.Parse).OfType<BaseName>().Distinct().ToList();
-        var lastMs = FindLastMs(id) ?? throw new ArchiveException($"The backup has no history {id}.");
+        var activity = new TimelineActivity(archive);
+        var lastMs = activity.FindLastMs(id) ?? throw new ArchiveException($"The backup has no history {id}.");
         var endedMs = lastMs + (Heartbeat.ListAll(archive, id).Any() ? SilenceMs : SilenceWithoutHeartbeatsMs);
-        var others = bases.Select(static name => name.Chain.TimelineId).Except([id]);
-        return archive.NowMs > endedMs && others.Any(other => FindLastMs(other) > endedMs)
+        var others = activity.Bases.Select(static name => name.Chain.TimelineId).Except([id]);
+        return archive.NowMs > endedMs && others.Any(other => activity.FindLastMs(other) > endedMs)
             ? new OldTimeline(archive, id, lastMs)
             : throw new ArchiveException(
                 $"History {id} may still be written, so nothing was deleted. It counts as old once it is silent, and another history "
                     + $"has gone on beyond {new ArchivePoint { TimeMs = endedMs }.TimeText}.");
-
-        long? FindLastMs(string timeline) => bases.Concat(parts).Where(name => name.Chain.TimelineId == timeline)
-            .Select(static name => name.TakenMs)
-            .Concat(Heartbeat.ListAll(archive, timeline).Select(static heartbeat => heartbeat.TimeMs))
-            .Concat(ArchiveSpan.TryRead(archive, bases.Where(name => name.Chain.TimelineId == timeline).TakeLast(1))
-                .Select(static span => span.End.Last.TimeMs))
-            .Max(static timeMs => (long?)timeMs);
     }
 
     /// <summary>Deletes all its objects, except for its kept points.</summary>

@@ -58,5 +58,6 @@ public sealed class ArchiveStatusTests : ContinuousBackupTest
         using var restored = await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("new/default") });
         await WaitForAsync("(revision 1000000003,");
         Assert.False(Directory.Exists(Folder.Child("backup/left")));
+        Assert.Contains("(revision 1000000003,", await SucceedAsync("restore", "--output-file", Folder.Child("again.db")));
     }
 }

@@ -28,6 +28,7 @@ internal sealed partial class ClusterSide(ProcessCluster cluster) : IDisposable
         var side = new ClusterSide(ProcessCluster.Create(ProcessClusterOptions.Of(program, members: 3) with
         {
             Configure = static options => options with { Name = $"member{options.Name[1..]}" }, // No other text contains it.
+            ExtraFlags = ["--cors=*"],
         }));
         try
         {

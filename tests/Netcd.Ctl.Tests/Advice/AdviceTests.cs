@@ -64,7 +64,7 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
     }
 
     [Fact]
-    public async Task A_restore_to_an_earlier_point_says_how_to_dismiss_the_later_writes()
+    public async Task A_restore_to_an_earlier_point_gives_up_the_later_writes()
     {
         await _cluster.BootstrapAsync(["n1"]);
         await _cluster.AwaitBackupAsync();
@@ -73,12 +73,9 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
         var source = $"--backup-url {_cluster.Backup}";
         var latest = await _cluster.RunAsync("n1", $"restore {source} --output-file {_cluster.NewPath()}");
 
-        var earlier = await _cluster.RestoreAsync($"{source} --revision 3");
+        await _cluster.RestoreAsync($"{source} --revision 3");
 
         Assert.Equal((0, ""), (latest.ExitCode, latest.Errors));
-        await _cluster.UntilAsync("n1", "doctor", "may have writes that this cluster lacks");
-        await _cluster.SucceedAsync("n1", Read(earlier.Errors, "writes its backup, run: netcdctl (.*)")[0]);
-        _cluster.Start("n1"); // A running member looks for a dismissal only now and then.
         Assert.DoesNotContain("recover", await _cluster.UntilAsync("n1", "doctor", "backup is current"), StringComparison.Ordinal);
     }
 

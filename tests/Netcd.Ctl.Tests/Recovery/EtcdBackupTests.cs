@@ -133,7 +133,7 @@ public sealed class EtcdBackupTests : IDisposable
             });
         }
 
-        var plain = await RunAsync("restore", "--data-dir", Data, "--output-dir", Backup);
+        var plain = await RunAsync("restore", "--data-dir", Data, "--output-dir", Backup, "--bump-revision", "0");
         using var restored = await RestoreAsync(Data, "--bump-revision", "1000", "--mark-compacted");
 
         Assert.Contains("misses writes without an error", plain.Errors, StringComparison.Ordinal);

@@ -41,7 +41,8 @@ public sealed class EtcdSnapshotTests : IDisposable
         var options = new ServerOptions { DataDir = _directory.Child("n1") };
 
         var restored = await RunAsync(
-            "restore", "--snapshot", Unpack(version), "--initial-cluster", $"n1={options.PeerUrl}", "--output-dir", _directory.Path);
+            "restore", "--snapshot", Unpack(version), "--initial-cluster", $"n1={options.PeerUrl}", "--output-dir", _directory.Path,
+            "--bump-revision=0");
 
         Assert.True(restored.ExitCode == 0, restored.ToString());
         Assert.Contains(

@@ -58,7 +58,7 @@ public sealed class ExactBackupTests : IDisposable
         string[][] commands =
         [
             ["backup", "--backup-dir", backup.DataDir],
-            ["restore", "--output-dir", _directory.Child("restored"), "--initial-cluster", $"n1={restored.PeerUrl}"],
+            ["restore", "--bump-revision=0", "--output-dir", _directory.Child("restored"), "--initial-cluster", $"n1={restored.PeerUrl}"],
         ];
         foreach (var (command, options) in commands.Zip([backup, restored]))
         {

@@ -49,7 +49,7 @@ public sealed class RecoverCopiesTests : IDisposable
     public async Task A_snapshot_file_that_is_ahead_of_the_members_is_among_the_choices()
     {
         var older = Path.Combine(Data, "older");
-        await RunAsync(exitCode: 0, "restore", "--data-dir", Data, "--without-v3", "--output-dir", older);
+        await RunAsync(exitCode: 0, "restore", "--data-dir", Data, "--without-v3", "--bump-revision=0", "--output-dir", older);
         var member = Path.Combine(older, "default");
 
         var question = await RunAsync(exitCode: 5, "recover", member, Db);

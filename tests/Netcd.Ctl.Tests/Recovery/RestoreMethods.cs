@@ -21,7 +21,8 @@ internal static class RestoreMethods
             default:
                 string[] source = method.EndsWith("snapshot", StringComparison.Ordinal) ? ["--snapshot", snapshot] : ["--data-dir", data];
                 var restored = await Netcdctl.RunAsync(
-                    ["restore", .. source, .. cluster, "--output-dir", Path.GetDirectoryName(options.DataDir)!], input: "");
+                    ["restore", .. source, .. cluster, "--bump-revision=0", "--output-dir", Path.GetDirectoryName(options.DataDir)!],
+                    input: "");
                 Assert.True(restored.ExitCode == 0, restored.ToString());
                 break;
         }

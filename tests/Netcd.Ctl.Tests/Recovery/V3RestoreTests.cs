@@ -49,7 +49,7 @@ public sealed class V3RestoreTests(V3BackupFixture member) : IClassFixture<V3Bac
         Assert.True(restored.ExitCode == 0, restored.ToString());
         using var server = await V3BackupFixture.StartAsync(options);
         var all = RawRequest.WithForm("POST", "/v3/kv/range", """{"key":"AA==","range_end":"AA=="}""");
-        Assert.Matches(@"^\{""header"":\{[^}]*""revision"":""1""[^}]*\}\}$", (await server.SendAsync(all)).Body.Trim());
+        Assert.Matches(@"^\{""header"":\{[^}]*""revision"":""1000000001""[^}]*\}\}$", (await server.SendAsync(all)).Body.Trim());
         Assert.Contains("round", (await server.GetAsync("/v2/keys/shape")).Body, StringComparison.Ordinal);
     }
 

@@ -38,7 +38,7 @@ public sealed class V3UsersRestoreTests(V3UsersFixture member) : IClassFixture<V
                 Assert.Contains(isSameCluster ? "ann" : "invalid auth token", users, StringComparison.Ordinal);
             }
 
-            await netcd.KillAsync();
+            await (etcd == "3.4" ? netcd.StopAsync() : netcd.KillAsync()); // etcd 3.4 cannot take a password's hash from the log.
         }
 
         using var next = await (etcd is null

@@ -39,6 +39,7 @@ for member in $(value initial-cluster | tr ',' ' '); do
     sed -E -e "s~^name: .*~name: ${member%%=*}~" -e 's~^data-dir: .*~data-dir: /neighbour~' -e 's~^wal-dir: .*~wal-dir:~' \
         -e "s~^(listen|initial-advertise)-peer-urls: .*~\1-peer-urls: $url~" \
         -e "s~^(listen|advertise)-client-urls: .*~\1-client-urls: http://$address:2379~" \
+        -e '/^client-transport-security:/,/^[a-z]/s~^( +client-cert-auth:).*~\1 false~' \
         -e 's~^listen-metrics-urls: .*~listen-metrics-urls:~' -e 's~^log-outputs: .*~log-outputs: stderr~' /settings.new >/neighbour.yml
     if [ "$(value initial-cluster-state | tr -d ' ')" = existing ]; then
         # It is the cluster, then, and this member is added to it.

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Netcd.EndToEnd.Tests.Clients;
 using Netcd.TestKit.Fixtures;
 using Netcd.TestKit.Processes;
+using Netcd.TestKit.RawHttp;
 
 namespace Netcd.EndToEnd.Tests.TakeOver;
 
@@ -52,6 +53,9 @@ public abstract class ReleaseFixtureTests(string name) : IDisposable
     private static void AssertSame(JsonNode? expected, JsonNode? actual) =>
         Assert.True(JsonNode.DeepEquals(expected, actual), $"expected {expected?.ToJsonString()}\nactual {actual?.ToJsonString()}");
 
+    private static IEnumerable<string> Sorted(JsonNode? texts) =>
+        (texts?.AsArray() ?? []).Select(static text => $"{text}").Order(StringComparer.Ordinal);
+
     /// <summary>They count down. The expiration times stay.</summary>
     private static JsonNode? WithoutTtls(JsonNode? node)
     {
@@ -81,7 +85,7 @@ public abstract class ReleaseFixtureTests(string name) : IDisposable
         {
             var found = await root.CallAsync("lease/timetolive", $$"""{"ID":"{{id}}","keys":true}""");
             AssertSame(lease?["grantedTTL"], found["grantedTTL"]);
-            AssertSame(lease?["keys"], found["keys"]);
+            Assert.Equal(Sorted(lease?["keys"]), Sorted(found["keys"]));
         }
 
         foreach (var (user, roles) in expected["users"]!.AsObject())
@@ -96,7 +100,9 @@ public abstract class ReleaseFixtureTests(string name) : IDisposable
 
         if (hasV2)
         {
-            var body = (await server.GetAsync("/v2/keys/?recursive=true&sorted=true")).Body; // One character for each byte.
+            var login = Convert.ToBase64String(Encoding.UTF8.GetBytes($"root:{Facts["passwords"]?["root"]}"));
+            var request = RawRequest.Create("GET", "/v2/keys/?recursive=true&sorted=true", [("Authorization", $"Basic {login}")], body: null);
+            var body = (await server.SendAsync(request)).Body; // One character for each byte.
             var listed = JsonNode.Parse(Encoding.Latin1.GetBytes(body));
             AssertSame(WithoutTtls(expected["v2"]), WithoutTtls(listed?["node"]));
         }

@@ -28,6 +28,7 @@ public sealed class MetricsPortTests : IDisposable
             using var server = await ServerProcess.StartAsync(program, new ServerOptions
             {
                 DataDir = _tls.Child(program.Name),
+                SecureClientPort = FreePorts.Take(),
                 Extra =
                 [
                     "--listen-metrics-urls", $"http://127.0.0.1:{plain},https://127.0.0.1:{secure}", "--cert-file", own.CertFile,

@@ -30,7 +30,7 @@ internal static class RestoredBackup
         // If the only netcd was replaced, nobody could tell it the timeline, and it has begun another (decision 60).
         flags = netcds.Count == 1 ? [.. flags, "--history", $"{V3Json.Parse(last)["history"]}"] : flags;
         var gaps = ChildProcess.Succeed(TestServers.Netcdctl, ["archive", "verify", .. flags]).AsSpan().Count('\n') - 1;
-        var member = new ServerOptions { DataDir = $"{cluster.Folder}/restored/n1", ExtraFlags = options.HasV2 ? ["--enable-v2"] : [] };
+        var member = new ServerOptions { DataDir = $"{cluster.Folder}/restored/n1", NetcdFlags = options.HasV2 ? ["--enable-v2"] : [] };
         ChildProcess.Succeed(
             TestServers.Netcdctl,
             ["restore", .. flags, "--output-dir", $"{cluster.Folder}/restored", "--initial-cluster", $"n1={member.PeerUrl}"]);

@@ -70,8 +70,7 @@ public sealed class ArchiveCommandTests : ContinuousBackupTest
         var later = (await restored.PutAsync("later", "1")).Header.Revision;
         Assert.InRange(later, 1_000_000_009, 1_000_000_100);
         await WaitForAsync($"(revision {later},");
-        Assert.Contains(
-            "Choose with --history", (await RunAsync("restore", "--output-file", Folder.Child("x"))).Errors, StringComparison.Ordinal);
+        Assert.Contains($"(revision {later},", await SucceedAsync("restore", "--output-file", Folder.Child("x")), StringComparison.Ordinal);
         await restored.DeleteAsync("later");
         await SucceedAsync("--endpoints", restored.Url, "undo", "later", "--api", "3", "--revision", $"{later}");
         Assert.Equal("=1", await restored.ListAsync("later"));

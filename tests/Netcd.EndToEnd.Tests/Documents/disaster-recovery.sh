@@ -21,10 +21,13 @@ start_the_recovered_members() {
 
 members_have_different_histories() {
     lose_two_members
+    start_in_vain 2
+    mv bucket unmounted
     start 2
     start 3
     healthy 2 3
     await_backup 'to .*revision 1,'
+    cp -a unmounted/. bucket
     start_in_vain 1
 }
 

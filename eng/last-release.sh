@@ -9,7 +9,9 @@ release=d289cfb9
 
 # The old tests whose steps this release changes on purpose, each with its step under "Before you upgrade" in the changelog.
 # The list starts empty with each release.
-changed_on_purpose=()
+changed_on_purpose=(
+    docs/disaster-recovery.md # Emptied members refuse to bootstrap beside their backup.
+)
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0 NETCD_INPUTS_PERCENT=${NETCD_INPUTS_PERCENT:-10}
 export NETCD_PROGRAM=${NETCD_PROGRAM:-$PWD/artifacts/native/linux-x64/netcd}

@@ -101,7 +101,8 @@ public abstract class ReleaseFixtureTests(string name) : IDisposable
         if (hasV2)
         {
             var login = Convert.ToBase64String(Encoding.UTF8.GetBytes($"root:{Facts["passwords"]?["root"]}"));
-            var request = RawRequest.Create("GET", "/v2/keys/?recursive=true&sorted=true", [("Authorization", $"Basic {login}")], body: null);
+            var request = RawRequest.Create(
+                "GET", "/v2/keys/?recursive=true&sorted=true", [("Authorization", $"Basic {login}")], body: null);
             var body = (await server.SendAsync(request)).Body; // One character for each byte.
             var listed = JsonNode.Parse(Encoding.Latin1.GetBytes(body));
             AssertSame(WithoutTtls(expected["v2"]), WithoutTtls(listed?["node"]));

@@ -90,6 +90,8 @@ class Cluster:
                 self.retry(lambda unit: unit.call("kv/deleterange", **ALL_KEYS))
             case "give-up-keys":
                 self.acknowledged.clear()
+            case "change-token":
+                self.token += "-again"
             case "new-token":
                 self.token += "-again"
                 self.members = set(MACHINES)

@@ -192,7 +192,9 @@ class Operator:
     def start_over(self) -> list[Procedure]:
         """Stop all, empty all, start all. Before that, the operator may have tried it member by member."""
         attempt = each(self.shuffled()[self.random.choice([1, 1, 2, 3]):], "stop", "empty", "start", "wait")
-        steps = [Step("give-up-keys"), *attempt, *together(self.members, "stop", "empty"), *each(self.shuffled(), "start", "wait")]
+        steps = [Step("give-up-keys"), *attempt, *together(self.members, "stop", "empty")]
+        steps += [Step("change-token")] if self.site.has_backup else []  # As the refusal beside a backup advises.
+        steps += each(self.shuffled(), "start", "wait")
         self.forced = ()
         return [Procedure("start over", steps, self.members)]
 

@@ -34,7 +34,9 @@ internal sealed class TwoMemberCluster : IAsyncDisposable
     {
         var directory = new TemporaryDirectory();
         var ourUrl = PeerHost.NewUrl();
-        var options = new ServerOptions { Name = "e", DataDir = directory.Path };
+
+        // If the follower is silent for an election timeout, as on a busy machine, etcd steps down and loses the request in flight.
+        var options = new ServerOptions { Name = "e", DataDir = directory.Path, ElectionMs = 3000 };
         string[] extra =
             ["--initial-cluster", $"e={options.PeerUrl},n={ourUrl}", "--strict-reconfig-check=false", "--logger=zap"];
         var etcd = ServerProcess.Launch(ServerProgram.Etcd, options with { Extra = extra });

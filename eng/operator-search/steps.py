@@ -39,6 +39,7 @@ class Procedure:
     steps: list[Step]
     tried: Machines
     may_lose: Machines = ()  # They start empty while no member that knows their cluster runs, so they cannot know of any write.
+    may_refuse: Machines = ()  # They start empty beside their cluster's backup, and then need --rejoin.
     has_silent_voter: bool = False  # It could have newer writes, for which etcd does not wait.
     must_serve: bool = False  # The manual promises it, whatever the other programs do.
     is_remedy: bool = False  # It is taken even if the procedure before has left machines that do not serve.
@@ -134,7 +135,8 @@ class Operator:
         if count == 1 and self.chance(0.7):
             returning = others[:self.random.choice([1, 2, 2])]
             steps += [Step("kill", others), Step("start", wiped), Step("wait"), Step("start", returning)]
-            return [Procedure("wipe", steps, wiped + returning, has_silent_voter=returning != others)]
+            may_refuse = wiped if self.site.has_backup else ()
+            return [Procedure("wipe", steps, wiped + returning, may_refuse=may_refuse, has_silent_voter=returning != others)]
         return [Procedure("wipe", steps + each(wiped, self.random.choice(["start", "join", "join"])), self.members)]
 
     def replace(self) -> list[Procedure]:

@@ -37,6 +37,6 @@ def find_fault(procedure: Procedure, outcomes: dict[str, Outcome]) -> str | None
         return "it does not serve, although the manual says so"
     for name, other in outcomes.items():
         is_unsafe = other.losing or other.mixing or (name == "etcd" and procedure.has_silent_voter)
-        if not is_unsafe and len(tested.serving) < len(other.serving):
+        if not is_unsafe and len(tested.serving) < len(other.serving - set(procedure.may_refuse)):
             return f"it serves at fewer machines than {'etcd' if name == 'etcd' else 'the release'}"
     return None

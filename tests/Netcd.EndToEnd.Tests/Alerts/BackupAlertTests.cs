@@ -58,6 +58,7 @@ public sealed class BackupAlertTests(ITestOutputHelper output) : AlertDrill(outp
         etcd.Members[0].Launch();
         await ConfirmAsync("differences_total 1", Members[2].Options.ClientUrl);
         await FixAsync(site.CatchUpAsync);
+        await site.NetcdctlAsync("archive", "dismiss", "--history", (await site.NetcdctlAsync("archive", "list")).Split(' ')[1]);
         await site.AssertRestoresAsync(await site.MarkAsync());
     }
 

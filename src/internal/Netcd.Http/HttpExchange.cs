@@ -61,9 +61,10 @@ public sealed class HttpExchange
     /// <summary>Whether a browser sends the request to a name that it does not trust. A page cannot hide that.</summary>
     /// <remarks>
     /// Browsers always send Accept-Language, and Sec-Fetch-Mode only over TLS and to localhost. Node's fetch sends both, and most other
-    /// programs send neither.
+    /// programs send neither. Deno sends only the first, but an Accept-Encoding that no browser sends and no page may set.
     /// </remarks>
-    public bool IsFromInsecurePage => HasHeader("Accept-Language"u8) && Header("Sec-Fetch-Mode"u8).IsEmpty;
+    public bool IsFromInsecurePage => HasHeader("Accept-Language"u8) && Header("Sec-Fetch-Mode"u8).IsEmpty
+        && !(Header("Accept-Encoding"u8).SequenceEqual("gzip,br"u8) || Header("Accept-Encoding"u8).SequenceEqual("gzip, br"u8));
 
     /// <summary>Whether a proxy sends the request, or a browser for a page of another site. Its certificate is then no identity.</summary>
     public bool IsRelayed => ProxyHeaders.AsciiNames.Any(name => !Header(name).IsEmpty)

@@ -25,6 +25,8 @@ public sealed class WebPageTests : IDisposable
         [
             ("a program", Rebound, [], "200 200"),
             ("Node's fetch", Rebound, [("Accept-Language", "*"), ("Sec-Fetch-Mode", "cors")], "200 200"),
+            ("Deno's fetch", Rebound, [("Accept-Language", "*"), ("Accept-Encoding", "gzip,br")], "200 200"),
+            ("a rebound page that imitates Deno", Rebound, [("Accept-Language", "*"), ("Accept-Encoding", "gzip, deflate")], "403 200"),
             ("an own page", Own, [Language, ("Origin", $"http://{Own}")], "200 200"),
             ("an own page by name", "store.example:2379", [Language, ("Origin", "http://store.example:2379")], "200 200"),
             ("an own page behind a proxy that ends TLS", "proxy.example", [("Origin", "https://proxy.example")], "200 200"),

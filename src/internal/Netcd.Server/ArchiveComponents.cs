@@ -3,6 +3,7 @@ using Netcd.Disk.Reading;
 using Netcd.Raft.Log;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Archiving;
+using Netcd.Server.Cluster;
 using Netcd.Server.V3;
 
 namespace Netcd.Server;
@@ -42,6 +43,10 @@ internal sealed class ArchiveComponents
             writer => new ChainUpkeep(writer, archive, options, () => shared.Settings.Safer.BackupRetention, bases, threads, time, logger)
             {
                 ReadKeepRule = () => shared.Settings.Safer.BackupKeep,
+                NoteMembers = () => new MemberNotes(archive).Add(
+                    shared.Membership.ClusterId,
+                    shared.Membership.Current.Members.Values
+                        .Select(member => IdentityHash.OfInitialMember(member.PeerUrls, shared.Options.InitialClusterToken))),
             },
             threads, time, logger, shared.Lifetime.Completion, stopping);
     }

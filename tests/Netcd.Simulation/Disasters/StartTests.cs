@@ -570,6 +570,29 @@ public sealed class StartTests
     }
 
     [Fact]
+    public void Emptied_members_find_the_backup_of_a_cluster_whose_ID_their_flags_do_not_derive()
+    {
+        var copy = SurvivingCopy.Read(DisasterCluster.Copy(_past.Stale[0]), DisasterCluster.Directory)!;
+        var disks = SimulatedRestore.Run(RecoveryPlan.Of([copy], copy), _past.Stale, bucket: null, seed: 1);
+        var restored = new DisasterCluster(voters: 3, disks, new(), ClusterPast.HourAfter);
+        Start(restored, 0, 1, 2);
+        restored.Write("restored");
+        restored.AwaitBackup();
+        restored.Pass(seconds: 2);
+        var emptied = new DisasterCluster(voters: 3, Boot(Wiped, Wiped, Wiped).CopyDisks(), restored.Bucket, ClusterPast.HourAfter + 1);
+        emptied.Hosts.ForEach(static host => host.IsSupervised = true);
+
+        Start(emptied, 0, 1);
+
+        Assert.Null(emptied.FindLeader());
+        Assert.Contains($"has data of cluster {restored.Leader.ClusterId}.", emptied.Hosts[1].LastRefusal, StringComparison.Ordinal);
+
+        emptied.Hosts.ForEach(static host => host.Options = host.Options with { InitialClusterToken = "new" });
+        Start(emptied, 0, 1, 2);
+        emptied.Write("afresh");
+    }
+
+    [Fact]
     public void An_initial_member_that_starts_late_joins_the_peers_that_have_begun_the_backup()
     {
         var cluster = BootWithNewToken();

@@ -1,4 +1,5 @@
 using Netcd.Disk;
+using Netcd.Raft;
 using Netcd.Server.Options;
 
 namespace Netcd.Server.Startup;
@@ -74,6 +75,9 @@ public sealed record StartFacts
     public bool IsClusterRunning { get; init; }
 
     public BackupLead Backup { get; init; }
+
+    /// <summary>The cluster of an empty member that the backup has. After a restore, its ID does not follow from the flags.</summary>
+    public ClusterId? BackupCluster { get; init; }
 
     /// <summary>For a refusal: the URLs or names of the peers behind the verdict, or the problem with the backup.</summary>
     public IReadOnlyList<string> Evidence { get; init; } = [];

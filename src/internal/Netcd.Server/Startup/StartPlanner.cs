@@ -53,11 +53,13 @@ internal sealed class StartPlanner(
                     await WaitAsync(facts, cancellationToken);
                     facts = facts with { Peers = PeerVerdict.Unasked };
                     break;
-                case (StartStep.ReadBackup, _) when facts is { HasData: false, Identity.Cluster: var cluster }:
-                    var backup = await FindOwnBackupAsync(cluster, cancellationToken);
+                case (StartStep.ReadBackup, _) when facts is { HasData: false, Identity: { } identity }:
+                    var cluster = await FindOwnBackupAsync(identity, cancellationToken);
 
                     // The peers may have elected a leader and begun that backup since they were asked.
-                    facts = facts with { Backup = backup, Peers = backup == BackupLead.Newer ? PeerVerdict.Unasked : facts.Peers };
+                    facts = cluster is null
+                        ? facts with { Backup = BackupLead.None }
+                        : facts with { Backup = BackupLead.Newer, BackupCluster = cluster, Peers = PeerVerdict.Unasked };
                     break;
                 case (StartStep.ReadBackup, _):
                     Newer = await BackupCatchUp.ReadAsync(options, directory.BackupTimelines, log, time, logger);
@@ -87,12 +89,12 @@ internal sealed class StartPlanner(
         Backup = BackupLead.Unread,
     };
 
-    /// <summary>An object store that is down must not keep a new cluster from starting.</summary>
-    private async Task<BackupLead> FindOwnBackupAsync(ClusterId cluster, CancellationToken cancellationToken)
+    /// <summary>Returns this member's cluster if the backup has it. A store that is down must not keep a new one from starting.</summary>
+    private async Task<ClusterId?> FindOwnBackupAsync(WalMetadata identity, CancellationToken cancellationToken)
     {
         if (options.Archive is not { } archive)
         {
-            return BackupLead.None;
+            return null;
         }
 
         try
@@ -100,13 +102,13 @@ internal sealed class StartPlanner(
             return await options.Threads.CallAsync(() =>
             {
                 using var store = ArchiveStore.Open(archive, time);
-                return store.ListBases().Any(name => name.Chain.Cluster == cluster.Value) ? BackupLead.Newer : BackupLead.None;
+                return new MemberNotes(store).FindCluster(identity.Member, identity.Cluster);
             }).WaitAsync(BackupTimeout, time, cancellationToken);
         }
         catch (Exception failure) when (failure is IOException or TimeoutException)
         {
             MemberLog.BootstrapsWithoutBackup(logger, failure.Message);
-            return BackupLead.None;
+            return null;
         }
     }
 

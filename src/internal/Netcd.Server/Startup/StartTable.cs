@@ -77,7 +77,7 @@ public static class StartTable
         // A late initial member finds the backup that its running peers have begun.
         { Backup: BackupLead.Unread, IsClusterRunning: false } => (StartStep.ReadBackup, null),
         { Backup: BackupLead.Newer, IsClusterRunning: false } => (StartStep.Refuse,
-            $"{facts.DataDirectory} is empty, but the backup has data of cluster {facts.Identity?.Cluster}. Mount the disk, start a member "
+            $"{facts.DataDirectory} is empty, but the backup has data of cluster {facts.BackupCluster}. Mount the disk, start a member "
             + "that has the data, or let \"netcdctl recover\" give the steps. To start without that data, set a new "
             + "--initial-cluster-token, or another --backup-url."),
         _ => (StartStep.Bootstrap, null),

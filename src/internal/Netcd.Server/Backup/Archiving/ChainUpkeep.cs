@@ -33,8 +33,9 @@ internal sealed class ChainUpkeep : IDisposable
     private readonly Deadline _count;
     private readonly Deadline _keep;
     private Task<(BaseName Name, BaseManifest Manifest)>? _base;
-    private Task? _chore; // A deletion, a count, or the keeping of a point.
+    private Task? _chore; // A deletion, a count, notes, or the keeping of a point.
     private bool _isKeeping;
+    private volatile bool _areMembersNoted;
     private string? _baseFailure;
     private volatile string? _keepFailure;
     private volatile int _clearBases;
@@ -55,6 +56,9 @@ internal sealed class ChainUpkeep : IDisposable
 
     /// <summary>Returns the rule that holds now. Without one, no kept point is deleted either: the flag may have been forgotten.</summary>
     public Func<KeepRule> ReadKeepRule { get; init; }
+
+    /// <summary>Stores the <see cref="MemberNotes"/>, and blocks. An agent has none.</summary>
+    public Action? NoteMembers { get; init; }
 
     /// <inheritdoc cref="ArchiveStatus.ClearBases"/>
     public int ClearBases => _clearBases;
@@ -95,6 +99,14 @@ internal sealed class ChainUpkeep : IDisposable
             var retention = new ArchiveRetention(_archive, Chain, _time.GetElapsedTime(_startedAt), _abandon.Token);
             _retention.Set(ArchiveRetention.Interval);
             _chore = _threads.Run(() => retention.Run(_readRetention(), _writer.Claim.Latest.Index));
+        }
+        else if (mayStartBase && !_areMembersNoted && NoteMembers is { } noteMembers)
+        {
+            _chore = _threads.Run(() =>
+            {
+                noteMembers();
+                _areMembersNoted = true;
+            });
         }
         else if (mayStartBase && mayDelete && _keep.IsDue && Chain.Base is var (name, manifest)
             && ReadKeepRule() is { KeepsAny: true } rule)
@@ -178,6 +190,7 @@ internal sealed class ChainUpkeep : IDisposable
     {
         var gap = Chain.Base is null ? Chain.Gap : null;
         Chain.Base = saved;
+        _areMembersNoted = false;
         _retention.Set(TimeSpan.Zero);
         _keep.Set(TimeSpan.Zero);
         if (gap is var (from, reason))

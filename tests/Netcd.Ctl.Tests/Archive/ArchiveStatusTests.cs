@@ -60,4 +60,30 @@ public sealed class ArchiveStatusTests : ContinuousBackupTest
         Assert.False(Directory.Exists(Folder.Child("backup/left")));
         Assert.Contains("(revision 1000000003,", await SucceedAsync("restore", "--output-file", Folder.Child("again.db")));
     }
+
+    [Fact]
+    public async Task A_drill_beside_the_original_is_a_fault_and_no_dismissal_makes_a_restore_skip_a_cluster_that_runs()
+    {
+        Backup = ["--backup-url", Folder.Child("backup")];
+        using var original = await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("member") });
+        var own = (await WaitForAsync("1 base")).Output.Split(' ')[1];
+        await original.PutAsync("key", "before");
+        await WaitForAsync("(revision 2,");
+        await SucceedAsync("restore", "--revision", "2", "--output-file", Folder.Child("drill.db"));
+        string[] restore = ["restore", "--snapshot", Folder.Child("drill.db"), "--output-dir", Folder.Child("drill")];
+        await Netcdctl.RunAsync("netcdctl", restore, input: "", S3.Variables);
+        using var drill = await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("drill/default") });
+        await WaitForAsync("(revision 2000000002,");
+        Assert.False(Directory.Exists(Folder.Child("backup/left")));
+        await original.PutAsync("key", "after");
+        await WaitForAsync("(revision 3,");
+        await SucceedAsync("archive", "verify");
+
+        Assert.Contains("may still be written", (await RunAsync("archive", "dismiss", "--history", own)).Errors, StringComparison.Ordinal);
+
+        var status = await RunAsync("archive", "status");
+        Assert.True(status.ExitCode == 5 && status.Output.Contains($"same time as history {own}", StringComparison.Ordinal), $"{status}");
+        await SucceedAsync("archive", "status", "--history", own);
+        Assert.Contains("Choose with --history", (await RunAsync("archive", "keep", "name")).Errors, StringComparison.Ordinal);
+    }
 }

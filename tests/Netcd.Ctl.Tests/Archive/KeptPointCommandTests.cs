@@ -43,6 +43,7 @@ public sealed class KeptPointCommandTests : ContinuousBackupTest
         await AssertFailsAsync("only kept points", restore);
         await AssertFailsAsync("is only", [.. restore, "--kept", "v1.2", "--at", "0s"]);
         await AssertFailsAsync("is only", [.. restore, "--kept", "v1.2", "--revision", "3"]);
+        await AssertFailsAsync("Leave out --history", [.. restore, "--kept", "v1.2", "--history", "0000abcd"]);
         await SucceedAsync([.. restore, "--kept", "v1.2"]);
         using var restored = await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("new/default") });
         Assert.Equal("a=right", await restored.ListAsync("app/"));

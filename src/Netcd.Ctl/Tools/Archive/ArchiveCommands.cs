@@ -170,9 +170,17 @@ internal static class ArchiveCommands
         var timeline = call.Flags.Text("history").Length > 0
             ? session.Timelines[0].Key
             : throw ArchiveFlags.Error("--history is missing: it names the timeline whose writes nobody needs");
-        new LeftTimelines(session.Store).Dismiss(timeline);
+        var left = new LeftTimelines(session.Store);
+        left.Dismiss(timeline);
         ResultPrinter.Print(
             call, $"Dismissed history {timeline}. It can still be restored.", json => json.WriteString("history", timeline));
+        if (!left.ListDismissed().Contains(timeline))
+        {
+            call.Console.Errors.WriteLine(
+                $"Note: history {timeline} may still be written. A restore skips it only if it now stays silent for "
+                    + $"{Heartbeat.SilenceMax.TotalSeconds} s.");
+        }
+
         return ExitCode.Success;
     }
 

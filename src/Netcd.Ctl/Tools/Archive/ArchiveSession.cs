@@ -30,6 +30,8 @@ internal sealed class ArchiveSession : IDisposable
     /// <summary>The kept point that <c>--kept</c> names; null without that flag.</summary>
     public ArchiveSpan? Kept => field ??= ArchiveFlags.KeptOf(_call) is not { } name ? null
         : KeptPoints is [var point, ..] ? ArchiveSpan.ReadKept(Store, point)
+        : Store.ListKept().Where(other => other.KeptAs == name).ToList() is [{ Chain.TimelineId: var timeline }, ..]
+            ? throw ArchiveFlags.Error($"the kept point {name} is of history {timeline}. Leave out --history")
         : throw NoKeptPoint(name);
 
     /// <summary>The kept points that <c>--history</c> and <c>--kept</c> select, oldest first.</summary>

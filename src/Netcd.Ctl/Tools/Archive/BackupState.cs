@@ -14,11 +14,11 @@ internal sealed record BackupState(
     IReadOnlyList<ArchiveSpan> Spans, Heartbeat? Heartbeat, Verification? Verification, IReadOnlyList<string> LeftBehind,
     DateTimeOffset Now)
 {
-    /// <summary>One heartbeat may be late.</summary>
-    private static readonly TimeSpan SilenceMax = 2 * Heartbeat.Interval;
-
     /// <summary>The kept points, also those of other timelines.</summary>
     public IReadOnlyList<KeptPointState> Kept { get; private init; } = [];
+
+    /// <summary>The other timelines that may be the one that matters, since they have run beside this one.</summary>
+    public IReadOnlyList<string> Rivals { get; private init; } = [];
 
     public ChainName Chain => Spans[^1].Chain;
 
@@ -32,22 +32,25 @@ internal sealed record BackupState(
         : Heartbeat is { UsersMs: > 0 and var ms } ? DateTimeOffset.FromUnixTimeMilliseconds(ms)
         : null;
 
-    public bool IsCurrent => Now - End.Time <= SilenceMax && Spans[^1].Damage is null;
+    public bool IsCurrent => Now - End.Time <= Heartbeat.SilenceMax && Spans[^1].Damage is null;
 
     public bool IsVerified => Verification is { HasFailed: false } last && Now - last.Time <= Verification.AgeMax;
 
     /// <summary>Reads the timeline that <c>--history</c> names, or else the one that was written last.</summary>
     public static BackupState Read(ArchiveSession session, DateTimeOffset now)
     {
-        var (spans, heartbeat) = session.ReadCandidates()
-            .Select(spans => (Spans: spans, Heartbeat: Heartbeat.Read(session.Store, spans[^1])))
-            .MaxBy(static one => one.Spans[^1].VouchedEnd(one.Heartbeat).TimeMs);
-        var timeline = spans[0].Chain.TimelineId;
-        return new BackupState(
-            spans, heartbeat, Verification.Decisive(Verification.Read(session.Store, timeline)),
-            new LeftTimelines(session.Store).ListNoted(timeline), now)
+        var all = session.ReadCandidates()
+            .Select(spans => new BackupState(spans, Heartbeat.Read(session.Store, spans[^1]), Verification: null, LeftBehind: [], now))
+            .ToList();
+        var state = all.OrderBy(static one => one.End.TimeMs).Last();
+        state = all.Find(one => one == state || (one.IsCurrent && state.IsRival(one))) ?? state; // Of two that run, always the older.
+        var timeline = state.Chain.TimelineId;
+        return state with
         {
+            Verification = Verification.Decisive(Verification.Read(session.Store, timeline)),
+            LeftBehind = new LeftTimelines(session.Store).ListNoted(timeline),
             Kept = KeptPointState.ReadAll(session),
+            Rivals = [.. all.Where(state.IsRival).Select(static one => one.Chain.TimelineId)],
         };
     }
 
@@ -88,13 +91,25 @@ internal sealed record BackupState(
             yield return Fault($"The kept point {point}", "Check the object store.", Alert.NetcdBackupUnverified);
         }
 
-        foreach (var history in LeftBehind)
+        foreach (var history in Rivals)
+        {
+            yield return Fault(
+                $"History {history} was written at the same time as history {Chain.TimelineId}, so one of them is of another cluster",
+                "Give each cluster a --backup-url of its own and dismiss the other history, or choose one with --history.",
+                Alert.NetcdHistoryLeftBehind);
+        }
+
+        foreach (var history in LeftBehind.Except(Rivals))
         {
             yield return Fault(
                 $"History {history} has ended, and history {Chain.TimelineId} may lack its writes",
                 "Check that this is the right cluster.", Alert.NetcdHistoryLeftBehind);
         }
     }
+
+    /// <summary>A copy that this timeline has outlived is none. An original that has stopped after its copy began is one.</summary>
+    private bool IsRival(BackupState other) => other.Chain != Chain && other.End.Time > Spans[0].HistoryStart
+        && End.Time > other.Spans[0].HistoryStart && (other.IsCurrent || other.Spans[0].HistoryStart < Spans[0].HistoryStart);
 
     private static Finding Fault(string text, string advice, Alert alert) =>
         new(FindingLevel.Fault, SingleLine.Escape(text.TrimEnd('.')), advice, alert);

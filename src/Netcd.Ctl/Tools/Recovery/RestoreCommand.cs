@@ -69,14 +69,10 @@ internal static class RestoreCommand
             }
             else
             {
-                await ArchiveRestore.RunAsync(call, output, (replay, needed, clusters) =>
+                await ArchiveRestore.RunAsync(call, output, (replay, needed, parent, clusters) =>
                 {
                     bump = needed;
                     var v3 = withoutV3 ? V3Data.None : ReplayedKeyPasses.Count(replay.FreezeV3(), call.Console);
-
-                    // Who chooses a point gives up the later writes. A recovery names one only because the backup is damaged after it.
-                    var isChosen = ArchiveFlags.PointInTimeOf(call).IsChosen || ArchiveFlags.KeptOf(call) is not null;
-                    var parent = replay.AsParent with { IsDismissed = isChosen && !isRecovery };
                     Write(emptyLog, v3, replay.V2Store, parent, clusters);
                 });
             }

@@ -14,6 +14,24 @@ public sealed record BucketSource(string Name, Action<PairVisitor> Read)
     /// <summary>For the bucket of the keys: visits every record after a main revision, compacted or not.</summary>
     public Action<long, PairVisitor>? ReadAfter { get; init; }
 
+    /// <summary>Adds or replaces a pair. Its key must sort last, except in the <c>meta</c> bucket, which the writer sorts.</summary>
+    public BucketSource With(byte[] newKey, byte[] newValue)
+    {
+        return new(Name, visit => Visit(Read, visit)) { Measure = visit => Visit(Measure ?? Read, visit) };
+
+        void Visit(Action<PairVisitor> read, PairVisitor visit)
+        {
+            read((key, value) =>
+            {
+                if (!key.SequenceEqual(newKey))
+                {
+                    visit(key, value);
+                }
+            });
+            visit(newKey, newValue);
+        }
+    }
+
     internal static BucketSource Of(BackendBucket bucket) => new(bucket.Name, visit =>
     {
         foreach (var (key, value) in bucket.Pairs)

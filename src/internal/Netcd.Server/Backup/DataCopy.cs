@@ -31,6 +31,7 @@ public sealed class DataCopy
     private readonly IReadOnlyList<BucketSource> _v3Buckets;
     private readonly Entry[] _v3Entries;
     private readonly HardState _state;
+    private readonly ParentTimeline? _parentOfV3;
 
     /// <param name="content">The old snapshot and log.</param>
     /// <param name="initialMembers">The members that replace the old ones; none for a backup.</param>
@@ -58,6 +59,7 @@ public sealed class DataCopy
         _snapshot = new SnapshotMetadata { Id = start, Voters = [.. ids[false].Order()], Learners = [.. ids[true].Order()] };
         _v2Store = store.Freeze();
         V2Keys = CountKeys(store);
+        _parentOfV3 = v3.Parent;
         var cluster = RestoredMember.ClusterOf(store, initialMembers);
 
         // As after etcdutl's restore, db keeps a version of 3.6 or later. Without it, netcd would write entries that stop those etcds.
@@ -122,12 +124,13 @@ public sealed class DataCopy
     public void WriteSnapshot(string path)
     {
         var temporary = $"{path}.part";
+        var buckets = Parent is { IsDismissed: true } parent ? DismissalMarker.AddTo(_v3Buckets, parent.History) : _v3Buckets;
         try
         {
             using (var file = Files.Open(temporary, FileOpenMode.CreatePrivate))
             {
                 using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-                ChunkWriter.Fill(file, output => SnapshotBackend.Write(_snapshot.Id.Index, _cluster, _v3Buckets, output), hash);
+                ChunkWriter.Fill(file, output => SnapshotBackend.Write(_snapshot.Id.Index, _cluster, buckets, output), hash);
                 file.Write(file.Length, hash.GetHashAndReset());
                 file.Sync();
             }
@@ -152,7 +155,7 @@ public sealed class DataCopy
             directory.Markers.AddRestoredFrom(cluster);
         }
 
-        if (Parent is { } parent)
+        if ((Parent ?? _parentOfV3) is { } parent)
         {
             directory.BackupTimelines.SetParent(parent);
         }

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Netcd.Disk.Backend;
 using Netcd.Mvcc.Persistence;
-using Netcd.Wire.Buckets;
 
 namespace Netcd.Server.Backup;
 
@@ -25,27 +24,10 @@ internal static class RevisionBump
         [
             .. buckets.Select(bucket => bucket.Name switch
             {
-                MvccBuckets.Keys => With(bucket, stored, []),
-                MvccBuckets.Meta => With(bucket, "scheduledCompactRev"u8.ToArray(), stored),
+                MvccBuckets.Keys => bucket.With(stored, []),
+                MvccBuckets.Meta => bucket.With("scheduledCompactRev"u8.ToArray(), stored),
                 _ => bucket,
             }),
         ];
-    }
-
-    private static BucketSource With(BucketSource bucket, byte[] newKey, byte[] newValue)
-    {
-        return new(bucket.Name, visit => Visit(bucket.Read, visit)) { Measure = visit => Visit(bucket.Measure ?? bucket.Read, visit) };
-
-        void Visit(Action<PairVisitor> read, PairVisitor visit)
-        {
-            read((key, value) =>
-            {
-                if (!key.SequenceEqual(newKey))
-                {
-                    visit(key, value);
-                }
-            });
-            visit(newKey, newValue); // The newest revision is the last key, and the writer sorts the meta bucket.
-        }
     }
 }

@@ -33,6 +33,9 @@ public sealed class SavedSnapshot : IDisposable
     /// <inheritdoc cref="V3Data.StorageVersion"/>
     public Version? StorageVersion => Disk.Backend.Schema.StorageVersion.Read(DataCopy.Files, _file.Path);
 
+    /// <inheritdoc cref="DismissalMarker.Read"/>
+    internal string? DismissedTimeline => DismissalMarker.Read(Database.Buckets);
+
     /// <summary>Opens a file.</summary>
     /// <exception cref="IOException">The file cannot be opened, is a pipe, is compressed, or is a <c>db</c> amid a repair.</exception>
     public static SavedSnapshot Open(string path, IFileSystem files)
@@ -76,7 +79,11 @@ public sealed class SavedSnapshot : IDisposable
     }
 
     /// <summary>Returns those buckets as the data of a new cluster.</summary>
-    public V3Data DataToRestore() => new(BucketsToRestore(), Entries: []) { StorageVersion = StorageVersion };
+    public V3Data DataToRestore() => new(BucketsToRestore(), Entries: [])
+    {
+        StorageVersion = StorageVersion,
+        Parent = DismissedTimeline is { } timeline ? new ParentTimeline(timeline, EntryId.Zero) { IsDismissed = true } : null,
+    };
 
     /// <summary>Returns the ID of a cluster that is bootstrapped with the file's members. The file does not name its cluster.</summary>
     public ClusterId DeriveClusterId()

@@ -28,6 +28,9 @@ public sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList<E
     /// <summary>The version that the <c>db</c> names; null before 3.6.</summary>
     public Version? StorageVersion { get; init; }
 
+    /// <summary>What a snapshot file says of the timeline that it was restored from; null if nothing.</summary>
+    public ParentTimeline? Parent { get; init; }
+
     public bool IsEmpty => Buckets.Count + Entries.Count == 0;
 
     public static bool IsV3(Entry entry) =>
@@ -91,7 +94,7 @@ public sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList<E
 
         var raised = RevisionBump.Apply(buckets, bump)
             ?? throw new IOException($"--bump-revision {bump} leaves no revision for later writes");
-        use(new V3Data(raised, remaining) { StorageVersion = StorageVersion });
+        use(new V3Data(raised, remaining) { StorageVersion = StorageVersion, Parent = Parent });
 
         static bool IsOfUsers(BucketSource bucket) => bucket.Name is MvccBuckets.Auth or MvccBuckets.Users or MvccBuckets.Roles;
     }

@@ -26,7 +26,7 @@ internal sealed class AgentWorld : IDisposable
         Etcd = new FakeEtcd(Clock);
         var archive = new ArchiveOptions("s3://bucket/etcd")
         {
-            OpenBucket = _ => new Reader(Objects),
+            OpenBucket = _ => new Bucket(Objects),
             NewId = () => (uint)Random.Next() | 1,
         };
         Options = new AgentOptions(archive, DataDirectory: "", Members: [])
@@ -169,16 +169,16 @@ internal sealed class AgentWorld : IDisposable
         _directory.Dispose();
     }
 
-    private sealed class Reader(SortedDictionary<string, byte[]> objects) : IObjectStore
+    private sealed class Bucket(SortedDictionary<string, byte[]> objects) : IObjectStore
     {
-        public bool TryCreate(string name, ReadOnlyMemory<byte> content) => throw new NotSupportedException();
+        public bool TryCreate(string name, ReadOnlyMemory<byte> content) => objects.TryAdd(name, content.ToArray());
 
         public byte[]? Read(string name) => objects.GetValueOrDefault(name)?.ToArray();
 
         public IReadOnlyList<string> List(string folder, string after) =>
             [.. objects.Keys.Where(name => name.StartsWith(folder, StringComparison.Ordinal) && string.CompareOrdinal(name, after) > 0)];
 
-        public void Delete(string name) => throw new NotSupportedException();
+        public void Delete(string name) => objects.Remove(name);
 
         public void Dispose()
         {

@@ -1,4 +1,5 @@
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Keeping;
 using Netcd.Server.Options;
 
 namespace Netcd.Server.Tests.Backup.Agent;
@@ -39,6 +40,26 @@ public sealed class KeptPointTests : IDisposable
         Assert.Equal([2, 6, 7], RestoreAll());
         Assert.Equal(3, _world.Objects.Keys.Select(BaseName.Parse).Distinct().Count());
         Assert.DoesNotContain(_world.Objects.Values, ObjectSeal.IsClear);
+    }
+
+    [Fact]
+    public async Task Of_two_commands_that_have_both_found_a_name_free_only_one_keeps_a_point()
+    {
+        await (await _world.StartAndCatchUpAsync()).StopAsync(kills: false);
+        var span = _world.ReadTimelines()[0][0];
+        _world.Read(Keep);
+        var objects = _world.Objects.Keys.ToList();
+        _world.Clock.Jump(TimeSpan.FromSeconds(1));
+
+        Assert.Contains("Another command", Assert.Throws<ArchiveException>(() => _world.Read(Keep)).Message, StringComparison.Ordinal);
+
+        Assert.Equal(objects, _world.Objects.Keys);
+
+        BaseName Keep(ArchiveStore archive)
+        {
+            using var replay = ArchiveReplay.Open(archive, span, new PointInTime(), _world.PathOf("scratch"), static _ => { });
+            return new KeptPoints(archive).Add("name", span, replay);
+        }
     }
 
     [Fact]

@@ -40,6 +40,7 @@ internal sealed class EtcdSnapshot : IDisposable
             _buckets = [.. _file.BucketsToRestore().Where(static bucket => bucket.Name is not (MvccBuckets.Alarms or MvccBuckets.Tokens))];
             Revision = StoredBuckets.ReadRevision(_buckets);
             CompactedRevision = StoredBuckets.Load(_buckets, [MvccBuckets.Meta]).CompactedRevision;
+            DismissedTimeline = _file.DismissedTimeline;
             Users = StoredBuckets.ReadAuth(_buckets);
         }
         catch
@@ -58,6 +59,9 @@ internal sealed class EtcdSnapshot : IDisposable
     public long CompactedRevision { get; }
 
     public V3AuthState Users { get; }
+
+    /// <inheritdoc cref="DismissalMarker.Read"/>
+    public string? DismissedTimeline { get; }
 
     /// <inheritdoc cref="V3Data.StorageVersion"/>
     public Version? StorageVersion { get; }

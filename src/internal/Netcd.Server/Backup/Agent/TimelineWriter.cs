@@ -98,6 +98,12 @@ internal sealed class TimelineWriter(AgentContext agent, AgentTurn turn, string?
         var entry = new Entry { Type = EntryType.Normal, Id = id };
         var last = new ArchivedEntry(entry, point, ApplyRules.None) { Clock = snapshot.Time.Clock };
         var chain = NewChain(last);
+        if (snapshot.DismissedTimeline is { } dismissed && _leftTimelines.Contains(dismissed))
+        {
+            await agent.Threads.Run(() => new LeftTimelines(agent.Archive).GiveUp(dismissed));
+            _leftTimelines.RemoveAll(left => left == dismissed);
+        }
+
         await NoteLeftAsync(chain.Name);
         var log = await agent.Threads.CallAsync(snapshot.Load);
         Appender = new ChainAppender(agent, turn, chain, new Replica(log, last, turn, agent.Options));

@@ -9,6 +9,9 @@ public sealed record Heartbeat(ChainName Chain, ulong Index, long TimeMs)
     /// <summary>With its upload, the backup then vouches for all but the last minute.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(45);
 
+    /// <summary>A writer that has been silent for longer is not running. One heartbeat may be late.</summary>
+    public static readonly TimeSpan SilenceMax = 2 * Interval;
+
     internal const string Folder = "heartbeats/";
 
     private const long RecentMs = 10 * 60_000;

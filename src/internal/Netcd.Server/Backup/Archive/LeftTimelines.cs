@@ -46,7 +46,7 @@ public sealed class LeftTimelines(ArchiveStore archive)
         GiveUp(timeline);
     }
 
-    /// <summary>Returns the timelines that a person has given up, and that have not run since.</summary>
+    /// <summary>Returns the timelines that a person has given up, that have not run since, and that have ended.</summary>
     /// <remarks>A test copy does not need the original's writes, but that must not make a restore prefer the copy.</remarks>
     public IReadOnlySet<string> ListDismissed()
     {
@@ -54,8 +54,13 @@ public sealed class LeftTimelines(ArchiveStore archive)
         var ends = archive.Objects.List(EndFolder, after: "");
         return activity.Bases.Select(static name => name.Chain.TimelineId).Distinct()
             .Where(timeline => ends.LastOrDefault(name => name.StartsWith($"{EndFolder}{timeline}/", StringComparison.Ordinal)) is { } end
-                && string.CompareOrdinal(EndName(timeline, activity.FindLastMs(timeline) ?? 0), end) <= 0)
+                && (activity.FindLastMs(timeline) ?? 0) is var lastMs && string.CompareOrdinal(EndName(timeline, lastMs), end) <= 0
+                && HasEnded(lastMs))
             .ToHashSet();
+
+        // An idle timeline shows that it runs only by its next heartbeat.
+        bool HasEnded(long lastMs) => Math.Abs(archive.NowMs - lastMs) > Heartbeat.SilenceMax.TotalMilliseconds
+            || activity.Bases.Any(name => name.Chain.StartMs > lastMs);
     }
 
     /// <summary>Records that a timeline need not be restored, as far as it has got.</summary>

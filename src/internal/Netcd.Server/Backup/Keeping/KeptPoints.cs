@@ -23,7 +23,7 @@ public sealed class KeptPoints(ArchiveStore archive)
     /// <param name="name">A valid name that no point has.</param>
     /// <param name="span">The span that is replayed.</param>
     /// <param name="replay">The state.</param>
-    /// <exception cref="IOException">The object store has failed.</exception>
+    /// <exception cref="IOException">The object store has failed, or the name was taken meanwhile.</exception>
     public BaseName Add(string name, ArchiveSpan span, ArchiveReplay replay)
     {
         Invariant.Holds(IsValidName(name));
@@ -33,6 +33,14 @@ public sealed class KeptPoints(ArchiveStore archive)
         var manifest = image.WriteParts(
             (number, part) => archive.Objects.TryCreate(kept.PartName(number), archive.Seal(kept.PartName(number), part.Span)),
             pace: static buckets => [.. buckets], CancellationToken.None);
+
+        // Of two calls at the same time, at least the later one sees the other's parts.
+        if (ListObjects(name).ToLookup(found => BaseName.Parse(found) == kept) is var objects && objects[false].Any())
+        {
+            archive.TryDelete(objects[true]);
+            throw new ArchiveException($"Another command has begun to keep a point {name}, so this one has kept nothing.");
+        }
+
         manifest = manifest with
         {
             Head = manifest.Head with { Clocks = span.End.Clocks },

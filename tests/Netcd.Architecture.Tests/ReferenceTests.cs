@@ -20,6 +20,7 @@ public sealed class ReferenceTests
         // Level 1: the v2 store and HTTP, which format text as Go does; the data directory, which holds the Raft log and opaque bytes.
         ["Netcd.Store.V2"] = ["Netcd.GoText"],
         ["Netcd.Mvcc"] = ["Netcd.Wire"],
+        ["Netcd.Kubernetes"] = ["Netcd.Wire"],
         ["Netcd.Http"] = ["Netcd.GoText", "Netcd.Platform"],
         ["Netcd.Disk"] = ["Netcd.Wire", "Netcd.Raft", "Netcd.Platform"],
         ["Netcd.Transport"] = ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Http", "Netcd.Platform"],
@@ -33,7 +34,7 @@ public sealed class ReferenceTests
         ["Netcd.AzureBlobs"] = ["Netcd.Disk"],
 
         // The web console, which works with any API server.
-        ["Netcd.Console"] = ["Netcd.Http"],
+        ["Netcd.Console"] = ["Netcd.Http", "Netcd.Kubernetes"],
 
         // Level 3: the HTTP API.
         ["Netcd.Api"] =
@@ -46,7 +47,7 @@ public sealed class ReferenceTests
         ["Netcd.Ctl"] =
         [
             "Netcd.Wire", "Netcd.GoText", "Netcd.Client", "Netcd.Client.V3", "Netcd.Mvcc", "Netcd.Raft", "Netcd.Store.V2", "Netcd.Disk",
-            "Netcd.Server", "Netcd.Platform", "Netcd.Srv", "Netcd.S3", "Netcd.AzureBlobs",
+            "Netcd.Server", "Netcd.Platform", "Netcd.Srv", "Netcd.S3", "Netcd.AzureBlobs", "Netcd.Kubernetes",
         ],
 
         // The v3 API.

@@ -3,6 +3,7 @@ using System.Text;
 using Netcd.Console.Figures;
 using Netcd.Console.History;
 using Netcd.Console.Pages;
+using Netcd.Console.Values;
 using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Http.Routing;
@@ -30,6 +31,16 @@ public sealed class ConsoleApi(IHttpHandler api, MetricsHistory? history, Func<I
     public ValueTask HandleAsync(HttpExchange exchange)
     {
         ArgumentNullException.ThrowIfNull(exchange);
+        if (exchange.Method == RequestMethod.Post && exchange.Path.SequenceEqual("/console/decode"u8))
+        {
+            return ObjectDecoding.ShowAsync(exchange, ParseNumber(exchange.RawQuery, "revision="u8));
+        }
+
+        if (exchange.Method == RequestMethod.Post && exchange.Path.SequenceEqual("/console/compare"u8))
+        {
+            return ObjectDecoding.CompareAsync(exchange, ParseNumber(exchange.RawQuery, "length="u8));
+        }
+
         if (exchange.Path.StartsWith(Prefix))
         {
             ServeConsole(exchange);

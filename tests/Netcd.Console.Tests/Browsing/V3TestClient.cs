@@ -16,9 +16,6 @@ internal sealed class V3TestClient(ServerProcess server, string? token = null)
     /// <summary>Encodes a length-delimited protobuf field.</summary>
     public static string Field(int number, string content) => Varint((number << 3) | 2) + Varint(content.Length) + content;
 
-    /// <summary>Encodes a protobuf field with an integer that is not negative.</summary>
-    public static string Number(int number, long value) => Varint(number << 3) + Varint(value);
-
     public Task<JsonNode> CallAsync(string path, object request) => server.CallAsync(path, JsonSerializer.Serialize(request), token);
 
     /// <returns>The revision of the put.</returns>

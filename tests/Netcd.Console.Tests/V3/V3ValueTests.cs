@@ -1,3 +1,4 @@
+using Microsoft.Playwright;
 using Netcd.Console.Tests.Browsing;
 using static Microsoft.Playwright.Assertions;
 using static Netcd.Console.Tests.Browsing.V3TestClient;
@@ -47,33 +48,43 @@ public sealed class V3ValueTests(BrowserFixture browser)
     });
 
     [Fact]
-    public Task Kubernetes_objects_show_their_metadata_by_name() => browser.VisitAsync(async session =>
+    public Task Kubernetes_objects_appear_as_kubectl_prints_them_and_their_history_masks_secrets() => browser.VisitAsync(async session =>
     {
-        var metadata = Field(2, "") + Number(7, 3) + Field(8, Number(1, 1_700_000_000)) + Field(9, Number(1, long.MaxValue))
-            + Field(11, Field(1, "app") + Field(2, "web")) + Field(13, Field(1, "ReplicaSet") + Number(6, 1)) + Number(14, 5)
-            + Field(17, Field(1, "kubectl") + Field(7, Field(1, """{"f:spec":{}}"""))) + Field(99, "new");
-        await session.V3.PutAsync("a", KubernetesObject("Pod", "shop", "web-1", metadata, Field(2, Field(1, "spec"))));
+        await session.V3.PutAsync("a", Secret("old", manager: "helm"));
+        var revision = await session.V3.PutAsync("a", Secret("new", manager: "kubectl"));
         await session.V3.PutAsync("b", """{"apiVersion":"example.org/v1","kind":"Widget","metadata":{"name":"blue"}}""");
         await session.V3.PutAsync("c", "k8s:enc:aescbc:v1:key1:\u00ff");
         await session.V3.PutAsync("d", "k8s\0\n\u00ff\u00ff");
+        await session.V3.PutAsync("e", "\u00d9\u00d9\u00f7\u00a3JapiVersionBv1DkindBDbHmetadata\u00a0");
 
         await session.OpenAsync("v3/keys?key=a");
 
         await Expect(session.Tree.Locator(".preview")).ToHaveTextAsync(
-            ["Pod shop/web-1", "Widget blue", "Kubernetes object, encrypted at rest", "binary, 7 B"]);
-        await Expect(session.Main.Locator(".facts").First.Locator("dd")).ToHaveTextAsync(["Pod", "shop/web-1", "v1"]);
-
-        // Fields 9 and 14 do not fit their types.
-        await Expect(session.ValuePanel).ToHaveTextAsync("""
-            typeMeta { apiVersion: "v1" kind: "Pod" }
-            raw {
-              metadata {
-                name: "web-1" namespace: "shop" generation: 3 creationTimestamp: 2023-11-14T22:13:20Z 9 { 1: 9223372036854775807 }
-                labels["app"]: "web" ownerReferences { kind: "ReplicaSet" controller: true } 14: 5
-                managedFields { manager: "kubectl" fieldsV1 { Raw: {"f:spec":{}} } } 99: "new"
-              }
-              2 { 1: "spec" }
-            }
+            ["Secret shop/db", "Widget blue", "Kubernetes object, encrypted at rest", "binary, 7 B", "Kubernetes object in CBOR"]);
+        await Expect(session.Main.Locator(".facts").First.Locator("dd")).ToHaveTextAsync(["Secret", "shop/db", "v1"]);
+        await Expect(session.ValuePanel).ToHaveTextAsync($"""
+            apiVersion: v1
+            data:
+              password: bmV3
+            kind: Secret
+            metadata:
+              field 99: later
+              name: db
+              namespace: shop
+              resourceVersion: "{revision}"
             """);
+
+        await session.Main.GetByRole(AriaRole.Tab, new() { Name = "History" }).ClickAsync();
+        await Expect(session.ValuePanel.Locator(".differs td")).ToHaveTextAsync(["password: '*** (before)'", "password: '*** (after)'"]);
+
+        foreach (var (key, text) in new[] { ("d", "# damaged: invalid protobuf"), ("e", "kind: Db") })
+        {
+            await session.OpenAsync($"v3/keys?key={key}");
+            await session.Main.GetByRole(AriaRole.Tab, new() { Name = "Kubernetes" }).ClickAsync();
+            await Expect(session.ValuePanel).ToContainTextAsync(text);
+        }
+
+        static string Secret(string password, string manager) => KubernetesObject(
+            "Secret", "shop", "db", Field(17, Field(1, manager)) + Field(99, "later"), Field(2, Field(1, "password") + Field(2, password)));
     });
 }

@@ -102,6 +102,6 @@ public sealed class ControllerPauseTests : IDisposable
     {
         var key = new RegistryKeys(TestRegistry.Prefix).Encode(ManagerLease.Key);
         var pair = (await _cluster.Member.V3.Keys.RangeAsync(new() { Key = key, Revision = revision })).Kvs[0];
-        return new StoredObject(ManagerLease.Key, pair).Spec?[new(1, "holderIdentity")]?.Text;
+        return new StoredObject(ManagerLease.Key, pair).Spec?["holderIdentity"]?.Text;
     }
 }

@@ -26,9 +26,38 @@ internal sealed class Manifest(params (int Number, string Name, object? Value)[]
         (4, "claimRef", new Manifest((2, "namespace", "prod"), (3, "name", claim), (4, "uid", claimUid))),
         (5, "persistentVolumeReclaimPolicy", policy)));
 
-    public byte[] Encode(bool isJson) => isJson
+    /// <summary>In protobuf, the type tells what the numbers of the fields mean.</summary>
+    public byte[] Encode(bool isJson, string apiVersion = "v1", string kind = "Thing") => isJson
         ? Encoding.UTF8.GetBytes($"{{\"apiVersion\":\"example.com/v1\",{ToJson()[1..]}\n")
-        : [.. "k8s\0"u8, .. new Manifest((1, "typeMeta", new Manifest((1, "apiVersion", "v1"))), (2, "raw", this)).ToProtobuf()];
+        :
+        [
+            .. "k8s\0"u8,
+            .. new Manifest((1, "typeMeta", new Manifest((1, "apiVersion", apiVersion), (2, "kind", kind))), (2, "raw", this)).ToProtobuf(),
+        ];
+
+    public byte[] Encode(string key, bool isJson)
+    {
+        var (apiVersion, kind) = key.Split('/')[0] switch
+        {
+            "deployments" => ("apps/v1", "Deployment"),
+            "replicasets" => ("apps/v1", "ReplicaSet"),
+            "statefulsets" => ("apps/v1", "StatefulSet"),
+            "jobs" => ("batch/v1", "Job"),
+            "cronjobs" => ("batch/v1", "CronJob"),
+            "leases" => ("coordination.k8s.io/v1", "Lease"),
+            "resourceclaims" => ("resource.k8s.io/v1", "ResourceClaim"),
+            "namespaces" => ("v1", "Namespace"),
+            "configmaps" => ("v1", "ConfigMap"),
+            "pods" => ("v1", "Pod"),
+            "secrets" => ("v1", "Secret"),
+            "services" => ("v1", "Service"),
+            "ranges" => ("v1", "RangeAllocation"),
+            "persistentvolumes" => ("v1", "PersistentVolume"),
+            "persistentvolumeclaims" => ("v1", "PersistentVolumeClaim"),
+            _ => ("v1", "Thing"),
+        };
+        return Encode(isJson, apiVersion, kind);
+    }
 
     private string ToJson() => "{" + string.Join(
         ',',

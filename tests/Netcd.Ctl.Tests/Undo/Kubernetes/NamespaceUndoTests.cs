@@ -69,7 +69,7 @@ public sealed class NamespaceUndoTests : IDisposable
         Assert.EndsWith(
             "\n1 object put back.\n", await _cluster.UndoAsync(exitCode: 0, "--revision", $"{revision}"), StringComparison.Ordinal);
         var finished = new StoredObject(default, (await _cluster.ListAsync())["replicasets/prod/web-1"]);
-        Assert.Equal(("web", 2), (Assert.Single(finished.Owners).Uid, finished.Status?[new(1, "replicas")]?.Number));
+        Assert.Equal(("web", 2), (Assert.Single(finished.Owners).Uid, finished.Status?["replicas"]?.Number));
 
         long CreatedAt(string key) => after[key].CreateRevision;
     }

@@ -29,7 +29,7 @@ public sealed class StoredObjectTests
     [InlineData("2001:db8::/112", "2001:db8::a", 512)]
     [InlineData("192.0.2.0/24", "30000", 0)]
     public void A_port_or_address_has_the_bit_that_the_API_server_uses(string range, string value, int bit) =>
-        Assert.Equal(bit, (int)new RangeAllocation(Parse(new Manifest((2, "range", range)).Encode(isJson: false))).BitOf(value));
+        Assert.Equal(bit, (int)new RangeAllocation(Parse(new Manifest((2, "range", range)).Encode("ranges", isJson: false))).BitOf(value));
 
     [Theory]
     [InlineData(false, 1)]
@@ -37,7 +37,7 @@ public sealed class StoredObjectTests
     public void Owners_can_be_removed_and_added_whatever_bytes_an_object_has(bool isJson, int seed)
     {
         var random = new Random(seed);
-        var whole = Manifest.Of("a", "owner", spec: new((1, "replicas", 3), (2, "text", "ü"))).Encode(isJson);
+        var whole = Manifest.Of("a", "owner", spec: new((1, "replicas", 3), (2, "text", "ü"))).Encode("deployments", isJson);
         Assert.Equal(new OwnerReference("Thing", "owner", "owner", IsController: true), Assert.Single(Parse(whole).Owners));
         for (var round = 0; round < 2000; round++)
         {

@@ -46,11 +46,11 @@ internal sealed class TestRegistry : IDisposable
         await PutAsync("namespaces/prod", Manifest.Of("prod"));
     }
 
-    public async Task<long> PutAsync(string key, Manifest value) => (await Member.V3.Keys.PutAsync(new PutRequest
-    {
-        Key = ByteString.CopyFromUtf8(Prefix + key),
-        Value = ByteString.CopyFrom(value.Encode(IsJson || key.Split('/')[0].Contains('.', StringComparison.Ordinal))),
-    })).Header.Revision;
+    public Task<long> PutAsync(string key, Manifest value) =>
+        PutBytesAsync(key, value.Encode(key, IsJson || key.Split('/')[0].Contains('.', StringComparison.Ordinal)));
+
+    public async Task<long> PutBytesAsync(string key, byte[] value) => (await Member.V3.Keys.PutAsync(
+        new PutRequest { Key = ByteString.CopyFromUtf8(Prefix + key), Value = ByteString.CopyFrom(value) })).Header.Revision;
 
     public Task<long> DefineAsync(string plural, string version) => PutAsync(
         $"{Definitions}/{plural}.example.com", Manifest.Of(plural, spec: new((7, "versions[]", new Manifest((1, "name", version))))));

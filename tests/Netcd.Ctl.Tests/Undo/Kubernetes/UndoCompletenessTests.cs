@@ -1,3 +1,4 @@
+using Netcd.Ctl.Tests.Past;
 using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 
 namespace Netcd.Ctl.Tests.Undo.Kubernetes;
@@ -40,6 +41,26 @@ public sealed class UndoCompletenessTests : IDisposable
         Assert.Equal(
             before.Where(static one => one.Key != "configmaps/prod-eu/other").Select(static one => one.Value.Value),
             (await _cluster.ListAsync()).Values.Select(static pair => pair.Value));
+    }
+
+    [Fact]
+    public async Task An_object_in_CBOR_brings_back_what_it_owns_and_a_damaged_one_says_that_it_cannot()
+    {
+        await _cluster.StartAsync(SourceKind.Cluster);
+        await _cluster.DefineAsync("dbs", "v1");
+        var stored = TestObjects.Cbor("""{"apiVersion":"example.com/v1","kind":"Db","metadata":{"name":"orders","uid":"db"}}""");
+        await _cluster.PutBytesAsync("example.com/dbs/prod/orders", stored);
+        await _cluster.PutBytesAsync("example.com/dbs/prod/cut", stored[..^1]);
+        await _cluster.PutAsync("persistentvolumeclaims/prod/data", Manifest.Of("data", owner: "db"));
+        await _cluster.DeleteAsync("example.com/dbs/prod/cut", "example.com/dbs/prod/orders", "persistentvolumeclaims/prod/data");
+
+        var whole = await _cluster.UndoAsync(exitCode: 0, "--only", "dbs.example.com/orders");
+        Assert.Equal("example.com/dbs/orders persistentvolumeclaims/data", await _cluster.ListProdAsync());
+        Assert.Equal(stored, (await _cluster.ListAsync())["example.com/dbs/prod/orders"].Value);
+
+        var damaged = await _cluster.UndoAsync(exitCode: 4, "--only", "dbs.example.com/cut");
+        Assert.Contains("What dbs.example.com/cut owns is unknown, since it is damaged: invalid CBOR.", damaged, StringComparison.Ordinal);
+        Assert.DoesNotContain("ncrypted", whole + damaged, StringComparison.Ordinal);
     }
 
     [Fact]

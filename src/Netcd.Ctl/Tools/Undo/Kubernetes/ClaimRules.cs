@@ -5,7 +5,7 @@ namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 /// <summary>Checks that each claim gets its volume back, and says where the data is if it does not.</summary>
 internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived)
 {
-    private static readonly Field ClaimRef = new(4, "claimRef");
+    private const string ClaimRef = "claimRef";
 
     private readonly Dictionary<ObjectKey, StoredObject> _archivedVolumes =
         archived.Related.Where(static one => one.Key.Resource == ObjectKey.Volumes).ToDictionary(static one => one.Key);
@@ -14,14 +14,14 @@ internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived
 
     /// <summary>Returns null for an object that is no bound claim.</summary>
     public static ObjectKey? VolumeOf(StoredObject claim) =>
-        claim.Key.Resource == ObjectKey.Claims && claim.Spec?[new(3, "volumeName")]?.Text is { Length: > 0 } name
+        claim.Key.Resource == ObjectKey.Claims && claim.Spec?["volumeName"]?.Text is { Length: > 0 } name
             ? new ObjectKey(ObjectKey.Volumes, "", name)
             : null;
 
     public static bool IsRetained(StoredObject? volume) => PolicyOf(volume) == "Retain";
 
     public static ObjectKey? HolderOf(StoredObject? volume) => volume?.Spec?[ClaimRef] is { } holder
-        ? new ObjectKey(ObjectKey.Claims, holder[new(2, "namespace")]?.Text ?? "", holder[new(3, "name")]?.Text ?? "")
+        ? new ObjectKey(ObjectKey.Claims, holder["namespace"]?.Text ?? "", holder["name"]?.Text ?? "")
         : null;
 
     public async Task ApplyAsync(IReadOnlyList<PlannedObject> objects)
@@ -60,9 +60,9 @@ internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived
         }
     }
 
-    private static string? PolicyOf(StoredObject? volume) => volume?.Spec?[new(5, "persistentVolumeReclaimPolicy")]?.Text;
+    private static string? PolicyOf(StoredObject? volume) => volume?.Spec?["persistentVolumeReclaimPolicy"]?.Text;
 
-    private static string HolderUidOf(StoredObject volume) => volume.Spec?[ClaimRef]?[new(4, "uid")]?.Text ?? "";
+    private static string HolderUidOf(StoredObject volume) => volume.Spec?[ClaimRef]?["uid"]?.Text ?? "";
 
     /// <summary>A claim without its volume still comes back, or its stateful set would start on an empty one.</summary>
     private void CheckVolume(PlannedObject claim, ObjectKey key, StoredObject? volume)
@@ -80,7 +80,7 @@ internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived
         }
         else if (!volume.IsReadable)
         {
-            claim.Warn($"its volume {key.Name} is encrypted at rest, and was not checked");
+            claim.Warn($"its volume {key.Name} is {volume.Problem}, and was not checked");
         }
         else if (HolderUidOf(volume) == "" && holder == claim.Key)
         {
@@ -120,8 +120,8 @@ internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived
     private void AdviseSwap(List<PlannedObject> claims, IEnumerable<PlannedObject> objects)
     {
         var setsByStem = objects.Where(static one => one.Key.Resource == ObjectKey.StatefulSets)
-            .SelectMany(static set => set.Wanted.Spec?.Items(new(4, "volumeClaimTemplates")) ?? [], static (set, template) =>
-                (Stem: $"{template[new(1, "metadata")]?[new(1, "name")]?.Text}-{set.Key.Name}", set.Key))
+            .SelectMany(static set => set.Wanted.Spec?.Items("volumeClaimTemplates") ?? [], static (set, template) =>
+                (Stem: $"{template["metadata"]?["name"]?.Text}-{set.Key.Name}", set.Key))
             .ToLookup(static one => one.Stem, static one => one.Key);
         var users = (
             from claim in claims

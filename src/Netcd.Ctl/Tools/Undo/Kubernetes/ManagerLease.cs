@@ -8,10 +8,10 @@ internal sealed class ManagerLease(Registry registry, TimeProvider clock)
 {
     public static readonly ObjectKey Key = new("leases", "kube-system", "kube-controller-manager");
 
-    private static readonly Field Spec = new(2, "spec");
-    private static readonly Field Holder = new(1, "holderIdentity");
-    private static readonly Field DurationSeconds = new(2, "leaseDurationSeconds");
-    private static readonly Field RenewTime = new(4, "renewTime");
+    private const string Spec = "spec";
+    private const string Holder = "holderIdentity";
+    private const string DurationSeconds = "leaseDurationSeconds";
+    private const string RenewTime = "renewTime";
 
     /// <summary>Twice the longest time for which a kubelet delays a restart. An older Lease is left from a time with elections.</summary>
     private static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(10);

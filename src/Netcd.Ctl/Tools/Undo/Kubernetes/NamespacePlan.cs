@@ -114,6 +114,13 @@ internal sealed class NamespacePlan(
             other.Deselect();
         }
 
+        foreach (var one in selected.Where(static one => one.Wanted is { IsReadable: false, EncryptionKey: null, Key.IsEphemeral: false }))
+        {
+            context.Steps.AreRequired = true;
+            context.Steps.Add(SingleLine.Escape($"What {one.Key.KindAndName} owns is unknown, since it is {one.Wanted.Problem}. Each "
+                + "object that it owns needs an --only of its own."));
+        }
+
         if (_objects.Count(static one => one is { State: UndoState.NotAsked, Wanted.EncryptionKey: not null }) is > 0 and var encrypted)
         {
             context.Steps.Add($"Also missing, and encrypted at rest: {Pluralizer.Of(encrypted, "object", "objects")}. Their owners are "

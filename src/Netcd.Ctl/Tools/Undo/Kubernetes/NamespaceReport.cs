@@ -26,9 +26,9 @@ internal sealed class NamespaceReport(Invocation call, UndoContext context, Undo
         }
 
         var created = objects.FindAll(static one => one.State == UndoState.Create);
-        if (created.Count(static one => !one.Wanted.IsReadable) is > 0 and var unreadable)
+        if (created.Count(static one => one.Wanted.EncryptionKey is not null) is > 0 and var encrypted)
         {
-            Say($"Encrypted at rest: {Count(unreadable)}. Their owners are unknown, so a running operator may recreate one first.");
+            Say($"Encrypted at rest: {Count(encrypted)}. Their owners are unknown, so a running operator may recreate one first.");
         }
 
         Say("This restores objects, not the contents of volumes.");

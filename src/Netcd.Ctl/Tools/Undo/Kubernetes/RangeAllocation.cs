@@ -8,13 +8,12 @@ namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 internal sealed class RangeAllocation(StoredObject stored)
 {
     private const int OffsetsMax = 1 << 20; // The API server allows no larger range.
-
-    private static readonly Field Data = new(3, "data");
+    private const string Data = "data";
 
     public StoredObject Stored => stored;
 
     /// <summary>Such as <c>30000-32767</c> or <c>10.96.0.0/12</c>.</summary>
-    public string Range { get; } = stored.Root[new(2, "range")]?.Text ?? "";
+    public string Range { get; } = stored.Root["range"]?.Text ?? "";
 
     public BigInteger Bits { get; } = NumberOf(stored.Root[Data]?.Bytes ?? []);
 

@@ -64,10 +64,10 @@ internal static class ResourceNames
     /// <summary>The name of a definition is its plural, a dot and its group.</summary>
     private static bool Defines(StoredObject definition, string kind)
     {
-        var names = definition.Spec?[new(3, "names")];
-        var shortNames = names?.Items(new(3, "shortNames")).Select(static name => name.Text) ?? [];
+        var names = definition.Spec?["names"];
+        var shortNames = names?.Items("shortNames").Select(static name => name.Text) ?? [];
         return definition.Key.Name.Split('.', count: 2) is [var plural, var group]
-            && Matches(kind, group, [plural, names?[new(2, "singular")]?.Text, names?[new(4, "kind")]?.Text, .. shortNames]);
+            && Matches(kind, group, [plural, names?["singular"]?.Text, names?["kind"]?.Text, .. shortNames]);
     }
 
     private static bool Matches(string kind, string group, IEnumerable<string?> names) =>

@@ -10,8 +10,7 @@ internal sealed class ResourceRules(UndoContext context, ArchivedNamespace archi
     private const string Recreated = "the cluster makes them anew";
 
     /// <summary>What a pod's status says of its former sandbox. Another pod may have that address by now.</summary>
-    private static readonly Field[] SandboxStatus =
-        [new(6, "podIP"), new(12, "podIPs"), new(2, "conditions"), new(8, "containerStatuses"), new(10, "initContainerStatuses")];
+    private static readonly string[] SandboxStatus = ["podIP", "podIPs", "conditions", "containerStatuses", "initContainerStatuses"];
 
     private readonly Dictionary<ObjectKey, string[]?> _versions = [];
     private readonly HashSet<string> _selectingServices = [.. archived.Objects.Where(Selects).Select(static service => service.Key.Name)];
@@ -35,20 +34,20 @@ internal sealed class ResourceRules(UndoContext context, ArchivedNamespace archi
                 planned.Set(UndoState.LeftOut, "they had a time to live");
                 break;
             case "pods" or ObjectKey.Claims or "jobs" or ObjectKey.Services when !wanted.IsReadable:
-                planned.Conflict("it is encrypted at rest, so what it would run or claim cannot be checked", context.AllowsConflicts);
+                planned.Conflict($"it is {wanted.Problem}, so what it would run or claim cannot be checked", context.AllowsConflicts);
                 break;
             case "pods" when !HasFinished(wanted):
                 await CheckPodAsync(planned);
                 break;
-            case "jobs" when !HasFinished(wanted) && !IsSet(wanted, new(10, "suspend")):
+            case "jobs" when !HasFinished(wanted) && !IsSet(wanted, "suspend"):
                 planned.Warn("it had not finished, and will run again");
                 break;
-            case "cronjobs" when !IsSet(wanted, new(4, "suspend")):
+            case "cronjobs" when !IsSet(wanted, "suspend"):
                 planned.Warn("it may start a job at once, for the last run that it has missed");
                 break;
             case ObjectKey.Services when ServiceAddresses.BalancerAddressesOf(wanted).Any():
             case "resourceclaims" when wanted.Status is not null:
-                planned.Wanted = wanted.With(wanted.Root.With(StoredObject.StatusField)); // Others may have that address or device now.
+                planned.Wanted = wanted.With(wanted.Root.With("status")); // Others may have that address or device now.
                 break;
             case var _ when wanted.Key.IsCustom:
                 await CheckDefinitionAsync(planned);
@@ -59,32 +58,32 @@ internal sealed class ResourceRules(UndoContext context, ArchivedNamespace archi
     /// <summary>Whether the controller that cleans up finished jobs may delete it at once.</summary>
     public static bool MayHaveExpired(StoredObject wanted) =>
         wanted.Key.Resource == "jobs" && HasFinished(wanted)
-        && (wanted.Spec?[new(8, "ttlSecondsAfterFinished")] is not null || wanted.Owners.Any(static owner => owner.Kind == "CronJob"));
+        && (wanted.Spec?["ttlSecondsAfterFinished"] is not null || wanted.Owners.Any(static owner => owner.Kind == "CronJob"));
 
     /// <summary>Whether it is a job or a pod that will not run again.</summary>
     public static bool HasFinished(StoredObject one) => one.Key.Resource switch
     {
-        "pods" => one.Status?[new(1, "phase")]?.Text is "Succeeded" or "Failed",
-        "jobs" => one.Status?.Items(new(1, "conditions")).Any(
-            static found => found[new(1, "type")]?.Text is "Complete" or "Failed" && found[new(2, "status")]?.Text == "True") == true,
+        "pods" => one.Status?["phase"]?.Text is "Succeeded" or "Failed",
+        "jobs" => one.Status?.Items("conditions").Any(
+            static found => found["type"]?.Text is "Complete" or "Failed" && found["status"]?.Text == "True") == true,
         _ => false,
     };
 
     /// <summary>Whether it is a service whose endpoints a controller makes.</summary>
-    public static bool Selects(StoredObject one) => one.Key.Resource == ObjectKey.Services && one.Spec?[new(2, "selector")] is not null;
+    public static bool Selects(StoredObject one) => one.Key.Resource == ObjectKey.Services && one.Spec?["selector"] is not null;
 
     /// <summary>Returns the revision that the pods below the partition of a stateful set run; null if it has none.</summary>
     public static string? PartitionRevisionOf(StoredObject one) => one.Key.Resource == ObjectKey.StatefulSets
-        && one.Spec?[new(7, "updateStrategy")]?[new(2, "rollingUpdate")]?[new(1, "partition")]?.Number > 0
-            ? one.Status?[new(6, "currentRevision")]?.Text
+        && one.Spec?["updateStrategy"]?["rollingUpdate"]?["partition"]?.Number > 0
+            ? one.Status?["currentRevision"]?.Text
             : null;
 
-    private static bool IsSet(StoredObject wanted, Field flag) => wanted.Spec?[flag]?.Number == 1;
+    private static bool IsSet(StoredObject wanted, string flag) => wanted.Spec?[flag]?.Number == 1;
 
     private async Task CheckPodAsync(PlannedObject planned)
     {
         var pod = planned.Wanted;
-        if (pod.Spec?[new(10, "nodeName")]?.Text is { Length: > 0 } node
+        if (pod.Spec?["nodeName"]?.Text is { Length: > 0 } node
             && await context.Registry.GetAsync(new ObjectKey(ObjectKey.Nodes, "", node)) is null)
         {
             planned.Warn($"its node {node} does not exist, so Kubernetes will delete it again");
@@ -95,7 +94,7 @@ internal sealed class ResourceRules(UndoContext context, ArchivedNamespace archi
         if (pod.Status is { } status && status[SandboxStatus[0]]?.Text is { Length: > 0 })
         {
             var cleared = SandboxStatus.Aggregate(status, static (rest, field) => rest.With(field));
-            planned.Wanted = pod.With(pod.Root.With(StoredObject.StatusField, cleared));
+            planned.Wanted = pod.With(pod.Root.With("status", cleared));
         }
     }
 
@@ -106,11 +105,11 @@ internal sealed class ResourceRules(UndoContext context, ArchivedNamespace archi
         if (!_versions.TryGetValue(key, out var versions))
         {
             _versions[key] = versions = await context.Registry.GetAsync(key) is { IsTerminating: false } definition
-                ? [.. definition.Spec?.Items(new(7, "versions")).Select(static version => version[new(1, "name")]?.Text ?? "") ?? []]
+                ? [.. definition.Spec?.Items("versions").Select(static version => version["name"]?.Text ?? "") ?? []]
                 : null;
         }
 
-        var stored = (planned.Wanted.Root as JsonTextNode)?[new(0, "apiVersion")]?.Text.Split('/')[^1];
+        var stored = planned.Wanted.ApiVersion is { Length: > 0 } version ? version.Split('/')[^1] : null;
         if (versions is null && archived.Related.Any(related => related.Key == key))
         {
             planned.Set(UndoState.Failed, $"its resource definition {key.Name} is missing. Install that, and repeat the command");

@@ -1,6 +1,7 @@
 using System.Numerics;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Kubernetes.Nodes;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
@@ -16,7 +17,7 @@ internal sealed class ServiceAddresses(Registry registry)
     private readonly List<RangeAllocation> _bitmaps = [];
 
     public static IEnumerable<ObjectNode> BalancerAddressesOf(StoredObject service) =>
-        service.Status?[new(1, "loadBalancer")]?.Items(new(1, "ingress")).SelectMany(static ingress => ingress.Stored(new(1, "ip"))) ?? [];
+        service.Status?["loadBalancer"]?.Items("ingress").SelectMany(static ingress => ingress.Stored("ip")) ?? [];
 
     public async Task CheckAsync(IEnumerable<PlannedObject> objects, bool allowsConflicts)
     {
@@ -48,7 +49,7 @@ internal sealed class ServiceAddresses(Registry registry)
                 }
             }
 
-            if (service.Wanted.Spec?[new(4, "type")]?.Text == "LoadBalancer")
+            if (service.Wanted.Spec?["type"]?.Text == "LoadBalancer")
             {
                 service.Warn("its load balancer is made anew, and may get another address");
             }
@@ -102,17 +103,17 @@ internal sealed class ServiceAddresses(Registry registry)
         [.. objects.Where(static one => one is { State: UndoState.Create, Key.Resource: ObjectKey.Services })];
 
     private static IEnumerable<string> ValuesOf(StoredObject service) => service.Spec is not { } spec ? [] : Enumerable.Union(
-        spec.Items(new(18, "clusterIPs")).Concat(spec.Stored(new(3, "clusterIP"))).Select(static address => address.Text),
-        spec.Items(new(1, "ports")).SelectMany(static port => port.Stored(new(5, "nodePort")))
-            .Concat(spec.Stored(new(12, "healthCheckNodePort"))).Select(static port => $"{port.Number}")).Except(["", "None", "0"]);
+        spec.Items("clusterIPs").Concat(spec.Stored("clusterIP")).Select(static address => address.Text),
+        spec.Items("ports").SelectMany(static port => port.Stored("nodePort"))
+            .Concat(spec.Stored("healthCheckNodePort")).Select(static port => $"{port.Number}")).Except(["", "None", "0"]);
 
     /// <summary>Describes all that no other service may have. Services may share an external IP, on different ports.</summary>
     private static IEnumerable<string> ClaimsOf(StoredObject service) => service.Spec is not { } spec ? [] : Enumerable.Union(
         ValuesOf(service).Select(Describe),
-        from address in spec.Items(new(5, "externalIPs")).Concat(spec.Stored(new(8, "loadBalancerIP"))).Concat(BalancerAddressesOf(service))
+        from address in spec.Items("externalIPs").Concat(spec.Stored("loadBalancerIP")).Concat(BalancerAddressesOf(service))
         where address.Text != ""
-        from port in spec.Items(new(1, "ports"))
-        select $"external IP {address.Text} with port {port[new(3, "port")]?.Number}/{port[new(2, "protocol")]?.Text}");
+        from port in spec.Items("ports")
+        select $"external IP {address.Text} with port {port["port"]?.Number}/{port["protocol"]?.Text}");
 
     private static bool IsPort(string value) => value.All(char.IsAsciiDigit);
 

@@ -79,7 +79,7 @@ internal static class WriteOrder
     {
         { Resource: ObjectKey.Namespaces } or ("serviceaccounts", _, "default") or ("configmaps", _, "kube-root-ca.crt") => Rank.Namespace,
         _ when !planned.Wanted.IsReadable => Rank.Last,
-        { Resource: "secrets" } when planned.Wanted.Root[new(3, "type")]?.Text == "kubernetes.io/service-account-token" => Rank.Last,
+        { Resource: "secrets" } when planned.Wanted.Root["type"]?.Text == "kubernetes.io/service-account-token" => Rank.Last,
         { IsCustom: true } => planned.Wanted.Owners.Count > 0 ? Rank.OwnedCustom : Rank.Custom,
         { IsWorkload: true } => Rank.Workload,
         _ => Rank.Plain,

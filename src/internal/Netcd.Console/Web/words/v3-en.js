@@ -57,9 +57,11 @@ export default {
   planOutdated: 'This key or a later one has changed since the dry run.',
 
   // Values
-  form_protobuf: 'Protobuf',
+  form_object: 'Kubernetes',
   form_base64: 'Base64',
   binaryValue: 'binary, {size}',
+  cborObject: 'Kubernetes object in CBOR',
+  onlyManagedFields: 'The objects differ only in their managedFields or their encoding.',
   encryptedObject: 'Kubernetes object, encrypted at rest',
   kubernetesEdit: 'This is a Kubernetes object. Saving it here bypasses the API server and its validation.',
   encoding: 'Encoding',

@@ -53,9 +53,11 @@ export default {
   fileBadKeys: '文件中有重复的键或空键。',
   planOutdated: '此键或其后的某个键在试运行之后已被修改。',
 
-  form_protobuf: 'Protobuf',
+  form_object: 'Kubernetes',
   form_base64: 'Base64',
   binaryValue: '二进制，{size}',
+  cborObject: 'CBOR 格式的 Kubernetes 对象',
+  onlyManagedFields: '两个对象只有 managedFields 或编码不同。',
   encryptedObject: '已静态加密的 Kubernetes 对象',
   kubernetesEdit: '这是 Kubernetes 对象。在此保存会绕过 API 服务器及其校验。',
   encoding: '编码',

@@ -1,40 +1,33 @@
-using System.Text;
 using Google.Protobuf;
 using Netcd.Client.V3.Messages;
+using Netcd.Kubernetes;
+using Netcd.Kubernetes.Nodes;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 
 internal sealed record OwnerReference(string Kind, string Name, string Uid, bool IsController);
 
-/// <summary>An object as the API server stores it. Of one that is encrypted at rest, or in CBOR, only the key is known.</summary>
+/// <summary>An object as the API server stores it. Of one that is encrypted, compressed or damaged, only the key is known.</summary>
 internal sealed class StoredObject
 {
-    private const int HeaderBytesMax = 512;
+    private const string Metadata = "metadata";
+    private const string OwnerReferences = "ownerReferences";
 
-    public static readonly Field StatusField = new(3, "status");
-
-    private static readonly Field Raw = new(2, "raw"); // Of runtime.Unknown, which follows the magic number.
-    private static readonly Field Metadata = new(1, "metadata");
-    private static readonly Field OwnerReferences = new(13, "ownerReferences");
-
-    private readonly ProtobufNode? _envelope;
+    private readonly EncodedValue _value;
 
     public StoredObject(ObjectKey key, KeyValue pair)
     {
-        (Key, Pair) = (key, pair);
-        var value = pair.Value.Memory;
-        _envelope = value.Span.StartsWith(Magic) ? new ProtobufNode(value[Magic.Length..]) : null;
-        Root = value.Span is [(byte)'{', ..] ? new JsonTextNode(value) : _envelope?[Raw] ?? new ProtobufNode(default);
+        (Key, Pair, _value) = (key, pair, new EncodedValue(pair.Value.Memory));
         var metadata = Root[Metadata];
         IsReadable = metadata is not null;
-        Uid = metadata?[new(5, "uid")]?.Text ?? "";
-        IsTerminating = metadata?[new(9, "deletionTimestamp")] is not null;
+        Uid = metadata?["uid"]?.Text ?? "";
+        IsTerminating = metadata?["deletionTimestamp"] is not null;
         Owners =
         [
             .. from owner in metadata?.Items(OwnerReferences) ?? []
                select new OwnerReference(
-                   owner[new(1, "kind")]?.Text ?? "", owner[new(3, "name")]?.Text ?? "", owner[new(4, "uid")]?.Text ?? "",
-                   IsController: owner[new(6, "controller")]?.Number == 1),
+                   owner["kind"]?.Text ?? "", owner["name"]?.Text ?? "", owner["uid"]?.Text ?? "",
+                   IsController: owner["controller"]?.Number == 1),
         ];
     }
 
@@ -42,9 +35,16 @@ internal sealed class StoredObject
 
     public KeyValue Pair { get; }
 
-    public ObjectNode Root { get; }
+    public ObjectNode Root => _value.Root;
 
     public bool IsReadable { get; }
+
+    /// <summary>Why it is not readable, such as "encrypted at rest".</summary>
+    public string Problem => EncryptionKey is not null ? "encrypted at rest"
+        : _value.Decode(out var problem) is null && problem is not null ? problem
+        : "no Kubernetes object";
+
+    public string ApiVersion => _value.ApiVersion;
 
     public string Uid { get; }
 
@@ -54,23 +54,15 @@ internal sealed class StoredObject
 
     public OwnerReference? Controller => Owners.FirstOrDefault(static owner => owner.IsController);
 
-    /// <summary>The provider and the key, such as <c>aesgcm:v1:key1</c>, which stand in clear text before an encrypted value.</summary>
-    public string? EncryptionKey => Pair.Value.Span.StartsWith(Encrypted)
-        ? string.Join(':', Encoding.UTF8.GetString(Pair.Value.Span[..Math.Min(Pair.Value.Length, HeaderBytesMax)]).Split(':')[2..].Take(3))
-        : null;
+    /// <inheritdoc cref="EncodedValue.EncryptionKey"/>
+    public string? EncryptionKey => _value.EncryptionKey;
 
-    public ObjectNode? Spec => Root[new(2, "spec")];
+    public ObjectNode? Spec => Root["spec"];
 
-    public ObjectNode? Status => Root[StatusField];
+    public ObjectNode? Status => Root["status"];
 
-    private static ReadOnlySpan<byte> Magic => "k8s\0"u8;
-
-    private static ReadOnlySpan<byte> Encrypted => "k8s:enc:"u8;
-
-    public StoredObject With(ObjectNode root) => new(Key, new KeyValue(Pair)
-    {
-        Value = ByteString.CopyFrom(_envelope is null ? root.Encoded.Span : [.. Magic, .. _envelope.With(Raw, root).Encoded.Span]),
-    });
+    public StoredObject With(ObjectNode root) =>
+        new(Key, new KeyValue(Pair) { Value = UnsafeByteOperations.UnsafeWrap(_value.With(root)) });
 
     /// <summary>Returns it with the owner references of another version; with none for null.</summary>
     public StoredObject WithOwnersOf(StoredObject? other) => Root[Metadata] is { } metadata

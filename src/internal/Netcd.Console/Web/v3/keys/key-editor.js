@@ -3,7 +3,7 @@ import { putIfUnchanged } from '../../api/v3/kv.js';
 import { merge } from '../../keys/merge.js';
 import { button, explain, fill, h, t } from '../ui.js';
 import { diffTable } from '../values/diff.js';
-import { identify } from '../values/kubernetes.js';
+import { isObject } from '../values/kubernetes.js';
 import { ValueField } from '../values/value-field.js';
 import { encode, isEditableAsText } from '../values/value-text.js';
 
@@ -26,7 +26,7 @@ export class KeyEditor {
     this.onclose = onclose;
     this.value = new ValueField(kv.value);
     this.element = h('form', { class: 'edit', onsubmit: (/** @type {SubmitEvent} */ event) => this.#save(event) },
-      identify(kv.value) && h('p', { class: 'warning' }, t('kubernetesEdit')),
+      isObject(kv.value) && h('p', { class: 'warning' }, t('kubernetesEdit')),
       this.#warning, this.#conflict, this.value.elements, this.#problem,
       h('div', { class: 'actions' }, this.#submit, button(t('cancel'), () => onclose(this.#base, false))));
   }

@@ -117,7 +117,7 @@ export class KeyPane {
         button(t('delete'), () => askToDelete(kv), 'danger writes')),
       isEncrypted(kv.value) && hint(t('encryptedObject')),
       hasSigns(asText(kv.value)?.replaceAll('\r\n', '\n') ?? '') && hint(t('hasSigns')),
-      valueTabs(kv.value, this.#tab, () => (this.#history ??= new KeyHistory(this.#kv ?? kv)).element));
+      valueTabs(kv, this.#tab, () => (this.#history ??= new KeyHistory(this.#kv ?? kv)).element));
   }
 
   /** @param {KeyValue} kv */

@@ -6,7 +6,7 @@ import { formatId, getLease } from '../../api/v3/leases.js';
 import { navigate } from '../address.js';
 import { ask, button, explain, fill, h, hint, keyLabel, notify, t } from '../ui.js';
 import { diffTable } from '../values/diff.js';
-import { identify } from '../values/kubernetes.js';
+import { isObject } from '../values/kubernetes.js';
 
 /** @import { KeyValue } from '../../api/v3/kv.js' */
 
@@ -24,7 +24,7 @@ async function askToRestore(old) {
     title: t('restoreRevision', { revision }),
     action: t('restore'),
     isWide: true,
-    body: [h('p', { class: 'key' }, keyLabel(key)), identify(value) && h('p', { class: 'warning' }, t('kubernetesEdit')), preview],
+    body: [h('p', { class: 'key' }, keyLabel(key)), isObject(value) && h('p', { class: 'warning' }, t('kubernetesEdit')), preview],
     act: async () => {
       const written = await write();
       if (!written) {

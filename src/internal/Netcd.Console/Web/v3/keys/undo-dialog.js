@@ -5,7 +5,7 @@ import { dateAndTime } from '../../parts/words.js';
 import { navigate } from '../address.js';
 import { ask, explain, field, fill, h, hint, named, notify, t, textInput, textOf } from '../ui.js';
 import { diffTable } from '../values/diff.js';
-import { identify } from '../values/kubernetes.js';
+import { isObject } from '../values/kubernetes.js';
 import { compare, readAtRevision, readAtTime } from './past-folder.js';
 import { readEntries, writeSteps } from './subtree.js';
 import { readTime, timeField } from './time-field.js';
@@ -71,7 +71,7 @@ export function askToUndo(scope, prefix, revision) {
       time && hint(t(past.isFromBackup ? 'fromBackup' : 'fromHistory', { time: then, revision: past.revision })),
       describe(steps, then),
       leftOut > 0 && h('p', { class: 'warning' }, t('leasesEnded', { n: leftOut })),
-      steps.some(({ entry, current }) => identify(current ?? entry.value)) && h('p', { class: 'warning' }, t('kubernetesEdit')));
+      steps.some(({ entry, current }) => isObject(current ?? entry.value)) && h('p', { class: 'warning' }, t('kubernetesEdit')));
     if (steps.length > 0) {
       shown = { folder, steps };
       submit.textContent = t('putBackKeys', { n: steps.length });

@@ -1,7 +1,8 @@
 // Shows two values side by side.
 import { align } from '../../keys/merge.js';
 import { hasWindowsLineEnds } from '../../keys/value-forms.js';
-import { h, hint, readable, t } from '../ui.js';
+import { explain, fill, h, hint, readable, t } from '../ui.js';
+import { compareObjects, isEncrypted, isObject } from './kubernetes.js';
 import { toLines } from './value-text.js';
 
 /** @import { Bytes } from '../../api/v3/bytes.js' */
@@ -14,14 +15,25 @@ export function diffTable(titles, left, right) {
   if (left === right) {
     return hint(t('sameValue'));
   }
-  const texts = [toLines(left), toLines(right)];
+  if (![left, right].some((value) => isObject(value) || isEncrypted(value))) {
+    return compareLines(titles, [toLines(left), toLines(right)], t('onlyFormatting'));
+  }
+  const table = h('div', null, hint(t('loading')));
+  compareObjects(left, right).then(
+    ([before, after]) => fill(table, compareLines(titles, [before ?? toLines(left), after ?? toLines(right)], t('onlyManagedFields'))),
+    (error) => fill(table, h('p', { class: 'problem' }, explain(error))));
+  return table;
+}
+
+/** @param {[string, string]} titles @param {string[]} texts @param {string} whyEqual explains equal texts of different values */
+function compareLines(titles, texts, whyEqual) {
   const haveWindowsLineEnds = texts.every((text) => hasWindowsLineEnds(text) || !text.includes('\n')); // Otherwise they are a difference.
   const [before, after] = texts.map((text) => (haveWindowsLineEnds ? text.replaceAll('\r\n', '\n') : text));
   /** @type {{ one: string | null, other: string | null }[]} */
   const lines = align(before, after);
   const differs = lines.map(({ one, other }) => one !== other);
   if (!differs.includes(true)) {
-    return hint(t('onlyFormatting'));
+    return hint(whyEqual);
   }
   const isShown = differs.map((_, index) => differs.slice(Math.max(0, index - contextLines), index + contextLines + 1).includes(true));
   const indexes = [...lines.keys()].filter((index) => isShown[index] || index === 0 || isShown[index - 1]);

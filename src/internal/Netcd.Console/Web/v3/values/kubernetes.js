@@ -1,70 +1,32 @@
-// Recognizes the objects that a Kubernetes API server stores: protobuf for built-in kinds, JSON for custom resources.
-import { decodeUtf8 } from '../../api/v3/bytes.js';
-import { bytesField, parseMessage } from './protobuf.js';
+// Recognizes the objects that a Kubernetes API server stores. The member decodes them, as netcdctl does.
+import { request } from '../../api/client.js';
+import { decodeUtf8, toArray } from '../../api/v3/bytes.js';
 
 /** @import { Bytes } from '../../api/v3/bytes.js' */
-/** @import { Schema } from './protobuf.js' */
 /** @typedef {{ apiVersion: string, kind: string, name: string }} KubernetesObject The name starts with the namespace, if any. */
 
 const magic = 'k8s\0';
 
-// The names and numbers are those of k8s.io/apimachinery: pkg/apis/meta/v1/generated.proto and pkg/runtime/generated.proto.
-
-/** @type {Schema} */
-const ownerReference = {
-  1: ['kind', 'string'],
-  3: ['name', 'string'],
-  4: ['uid', 'string'],
-  5: ['apiVersion', 'string'],
-  6: ['controller', 'boolean'],
-  7: ['blockOwnerDeletion', 'boolean'],
-};
-
-/** @type {Schema} */
-const managedFieldsEntry = {
-  1: ['manager', 'string'],
-  2: ['operation', 'string'],
-  3: ['apiVersion', 'string'],
-  4: ['time', 'time'],
-  6: ['fieldsType', 'string'],
-  7: ['fieldsV1', { 1: ['Raw', 'json'] }],
-  8: ['subresource', 'string'],
-};
-
-/** @type {Schema} */
-const objectMeta = {
-  1: ['name', 'string'],
-  2: ['generateName', 'string'],
-  3: ['namespace', 'string'],
-  4: ['selfLink', 'string'],
-  5: ['uid', 'string'],
-  6: ['resourceVersion', 'string'],
-  7: ['generation', 'integer'],
-  8: ['creationTimestamp', 'time'],
-  9: ['deletionTimestamp', 'time'],
-  10: ['deletionGracePeriodSeconds', 'integer'],
-  11: ['labels', 'map'],
-  12: ['annotations', 'map'],
-  13: ['ownerReferences', ownerReference],
-  14: ['finalizers', 'string'],
-  17: ['managedFields', managedFieldsEntry],
-};
-
-/** @type {Schema} The other fields of an object depend on its kind. */
-export const envelopeSchema = {
-  1: ['typeMeta', { 1: ['apiVersion', 'string'], 2: ['kind', 'string'] }],
-  2: ['raw', { 1: ['metadata', objectMeta] }],
-  3: ['contentEncoding', 'string'],
-  4: ['contentType', 'string'],
-};
-
 /** Whether the API server has encrypted the object at rest. @param {Bytes} value */
 export const isEncrypted = (value) => value.startsWith('k8s:enc:');
 
-/** Returns the fields of an object's protobuf envelope, or null for other values. @param {Bytes} value */
-export const parseEnvelope = (value) => (value.startsWith(magic) ? parseMessage(value.slice(magic.length)) : null);
+/** @param {Bytes} value */
+export const isCbor = (value) => value.startsWith('\xd9\xd9\xf7');
 
-/** Returns null for a value that is no Kubernetes object. @param {Bytes} value @returns {KubernetesObject | null} */
+/** Whether it is meant as an object, even if it is damaged. @param {Bytes} value */
+export const isObject = (value) => value.startsWith(magic) || isCbor(value) || /^\{"(kind|apiVersion)":"/.test(value.slice(0, 16))
+  || identify(value) !== null;
+
+/** Returns an object as kubectl prints it, or null for another value. @param {Bytes} value @param {number} revision */
+export const showObject = async (value, revision) => (await post(`decode?revision=${revision}`, value))[0];
+
+/** Returns the two sides of a diff, with the values of a Secret masked. @param {Bytes} left @param {Bytes} right */
+export const compareObjects = (left, right) => post(`compare?length=${left.length}`, left + right);
+
+/** @param {string} path @param {Bytes} values @returns {Promise<(string | null)[]>} */
+const post = async (path, values) => (await request('POST', `console/${path}`, { body: toArray(values), isWrite: false })).body;
+
+/** Names an object in a list, which cannot ask the member for each change. @param {Bytes} value @returns {KubernetesObject | null} */
 export function identify(value) {
   const [apiVersion, kind, name, namespace] = value.startsWith(magic) ? readProtobuf(value.slice(magic.length)) : readJson(value);
   if (![apiVersion, kind, name].every((part) => typeof part === 'string') || !kind) {
@@ -77,6 +39,23 @@ export function identify(value) {
 function readProtobuf(envelope) {
   const [type, metadata] = [bytesField(envelope, 1), bytesField(bytesField(envelope, 2), 1)];
   return [bytesField(type, 1), bytesField(type, 2), bytesField(metadata, 1), bytesField(metadata, 3)].map(decodeUtf8);
+}
+
+/** Returns one of the length-delimited fields at the start of a message, or nothing. @param {Bytes} message @param {number} number */
+function bytesField(message, number) {
+  for (let offset = 0; message.charCodeAt(offset) % 8 === 2;) {
+    const found = message.charCodeAt(offset++) >> 3;
+    let length = 0;
+    for (let factor = 1, byte = 0x80; byte >= 0x80; factor *= 0x80) {
+      byte = message.charCodeAt(offset++);
+      length += (byte & 0x7f) * factor;
+    }
+    if (found === number) {
+      return message.slice(offset, offset + length);
+    }
+    offset += length || 0;
+  }
+  return '';
 }
 
 /** @param {Bytes} value @returns {any[]} */

@@ -2,27 +2,27 @@
 import { toArray } from '../../api/v3/bytes.js';
 import { moveTab } from '../../keys/key-pane.js';
 import { bestForm, hexDump, inPieces, show } from '../../keys/value-forms.js';
-import { fill, h, readable, t } from '../ui.js';
-import { parseEnvelope } from './kubernetes.js';
-import { asText, toLines } from './value-text.js';
+import { explain, fill, h, readable, t } from '../ui.js';
+import { isObject, showObject } from './kubernetes.js';
+import { asText } from './value-text.js';
 
-/** @import { Bytes } from '../../api/v3/bytes.js' */
+/** @import { KeyValue } from '../../api/v3/kv.js' */
 
 const [charactersShownMax, bytesShownMax] = [100_000, 10_000];
 
 /**
- * @param {Bytes} value
+ * @param {KeyValue} kv
  * @param {{ form: string | null }} choice the tab that the user chose last; it outlives a redraw
  * @param {() => HTMLElement} history
  */
-export function valueTabs(value, choice, history) {
+export function valueTabs({ value, modRevision }, choice, history) {
   const text = asText(value);
-  const forms = [...(text !== null ? ['text', 'json', 'yaml'] : parseEnvelope(value) ? ['protobuf'] : []), 'bytes', 'base64', 'history'];
+  const forms = [...(isObject(value) ? ['object'] : []), ...(text !== null ? ['text', 'json', 'yaml'] : []), 'bytes', 'base64', 'history'];
   const panel = h('div', { class: 'value', id: 'value', role: 'tabpanel', 'aria-label': t('value') });
   const tabs = forms.map((form) =>
     h('button', { type: 'button', role: 'tab', 'aria-controls': 'value', onclick: () => choose(choice.form = form) }, t(`form_${form}`)));
   let shown = '';
-  choose(choice.form && forms.includes(choice.form) ? choice.form : text === null ? forms[0] : bestForm(text));
+  choose(choice.form && forms.includes(choice.form) ? choice.form : text === null || forms[0] === 'object' ? forms[0] : bestForm(text));
   if (!choice.form && text !== null) {
     isYaml(text).then((isValid) => (isValid && !choice.form ? choose('yaml') : undefined));
   }
@@ -46,12 +46,15 @@ export function valueTabs(value, choice, history) {
     switch (form) {
       case 'history':
         return history();
+      case 'object':
+        return showObject(value, modRevision)
+          .then((yaml) => show(yaml ?? text ?? '', 'yaml'), (error) => h('p', { class: 'problem' }, explain(error)));
       case 'bytes':
         return inPieces(toArray(value), hexDump, bytesShownMax);
       case 'json': case 'yaml':
         return show(text, form);
       default:
-        return inPieces(form === 'base64' ? btoa(value) : text ?? toLines(value), readable, charactersShownMax);
+        return inPieces(form === 'base64' ? btoa(value) : text ?? '', readable, charactersShownMax);
     }
   }
 }

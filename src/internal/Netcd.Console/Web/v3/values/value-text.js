@@ -2,8 +2,7 @@
 import { decodeUtf8, encodeUtf8, toArray } from '../../api/v3/bytes.js';
 import { fromEditor, hexDump, indent, isJson, toEditor } from '../../keys/value-forms.js';
 import { bytes, t } from '../ui.js';
-import { envelopeSchema, identify, isEncrypted, parseEnvelope } from './kubernetes.js';
-import { formatMessage } from './protobuf.js';
+import { identify, isCbor, isEncrypted } from './kubernetes.js';
 
 /** @import { Bytes } from '../../api/v3/bytes.js' */
 
@@ -16,15 +15,15 @@ export const asText = (value) => (value.includes('\0') ? null : decodeUtf8(value
 export function summarize(value) {
   const object = identify(value);
   const text = object ? `${object.kind} ${object.name}`
-    : isEncrypted(value) ? t('encryptedObject') : asText(value) ?? t('binaryValue', { size: bytes(value.length) });
+    : isEncrypted(value) ? t('encryptedObject') : isCbor(value) ? t('cborObject')
+      : asText(value) ?? t('binaryValue', { size: bytes(value.length) });
   return [...text.slice(0, summaryLengthMax)].join('');
 }
 
 /** Returns the value as lines that compare well. @param {Bytes} value @returns {string} */
 export function toLines(value) {
-  const [text, envelope] = [asText(value), parseEnvelope(value)];
-  return envelope ? formatMessage(envelope, envelopeSchema).join('\n')
-    : text === null ? hexDump(toArray(value)) : isJson(text) ? indent(text) : text;
+  const text = asText(value);
+  return text === null ? hexDump(toArray(value)) : isJson(text) ? indent(text) : text;
 }
 
 export const encodings = ['text', 'hex', 'base64'];

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 
-namespace Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+namespace Netcd.Kubernetes.Nodes;
 
 /// <summary>The encoding of custom resources, and of all with <c>--storage-media-type application/json</c>.</summary>
 /// <remarks>It reads the text at each access, since a parsed document would take several times its memory.</remarks>
@@ -34,16 +34,16 @@ internal sealed class JsonTextNode(ReadOnlyMemory<byte> content) : ObjectNode
 
     public override ReadOnlyMemory<byte> Encoded => content;
 
-    public override IEnumerable<ObjectNode> Items(Field field) =>
+    public override IEnumerable<ObjectNode> Items(string field) =>
         (this[field] as JsonTextNode)?.ReadChildren().Select(static child => child.Node) ?? [];
 
-    public override IEnumerable<ObjectNode> Stored(Field field) => ReadChildren()
-        .Where(child => child.Name == field.Name && !child.Node.Encoded.Span.SequenceEqual("null"u8)).Select(static child => child.Node);
+    public override IEnumerable<ObjectNode> Stored(string field) => ReadChildren()
+        .Where(child => child.Name == field && !child.Node.Encoded.Span.SequenceEqual("null"u8)).Select(static child => child.Node);
 
-    public override ObjectNode With(Field field, params IEnumerable<ObjectNode> stored)
+    public override ObjectNode With(string field, params IEnumerable<ObjectNode> stored)
     {
-        var children = ReadChildren().FindAll(child => child.Name != field.Name);
-        children.AddRange(stored.OfType<JsonTextNode>().Select(node => (field.Name, node)));
+        var children = ReadChildren().FindAll(child => child.Name != field);
+        children.AddRange(stored.OfType<JsonTextNode>().Select(node => (field, node)));
         var output = new ArrayBufferWriter<byte>();
         using var writer = new Utf8JsonWriter(output);
         writer.WriteStartObject();
@@ -58,13 +58,13 @@ internal sealed class JsonTextNode(ReadOnlyMemory<byte> content) : ObjectNode
         return new JsonTextNode(output.WrittenMemory);
     }
 
-    public override ObjectNode WithBytes(Field field, byte[] bytes) =>
+    public override ObjectNode WithBytes(string field, byte[] bytes) =>
         With(field, new JsonTextNode(Encoding.ASCII.GetBytes($"\"{Convert.ToBase64String(bytes)}\"")));
 
-    public override ObjectNode WithText(Field field, string text) =>
+    public override ObjectNode WithText(string field, string text) =>
         With(field, new JsonTextNode(Encoding.UTF8.GetBytes($"\"{JsonEncodedText.Encode(text)}\"")));
 
-    public override ObjectNode WithTime(Field field, DateTimeOffset time) =>
+    public override ObjectNode WithTime(string field, DateTimeOffset time) =>
         WithText(field, time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture));
 
     private Utf8JsonReader Open()

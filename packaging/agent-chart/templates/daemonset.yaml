@@ -90,12 +90,16 @@ spec:
         {{- if hasPrefix "/" $url }}
         - {name: backup, mountPath: {{ quote $url }}, mountPropagation: HostToContainer}
         {{- end }}
+        - {name: scratch, mountPath: /tmp} # For netcdctl.
       volumes:
+      # The kubelet checks a type, and that of Talos does not see these files.
+      {{- $type := ternary "" "File" (eq .Values.distribution "talos") }}
       {{- range $flag, $file := $node.files }}
-      - {name: {{ $flag }}, hostPath: {path: {{ printf "%s/%s" $node.folder $file | quote }}, type: File}}
+      - {name: {{ $flag }}, hostPath: {path: {{ printf "%s/%s" $node.folder $file | quote }}, type: {{ quote $type }}}}
       {{- end }}
       - {name: backup-key, secret: {secretName: {{ quote $key }}, defaultMode: 288}} # 0440
       - {name: data, emptyDir: {}}
+      - {name: scratch, emptyDir: {}}
       {{- with .Values.backup.caConfigMapName }}
       - {name: store-ca, configMap: {name: {{ quote . }}}}
       {{- end }}

@@ -69,8 +69,8 @@ public sealed class ArchiveCommandTests : ContinuousBackupTest
         Assert.Equal(("a=1 b=2* c=3", "old"), (await restored.ListAsync("ns/"), await restored.V2.Keys.FindValueAsync("/app/ttl")));
         var later = (await restored.PutAsync("later", "1")).Header.Revision;
         Assert.InRange(later, 1_000_000_009, 1_000_000_100);
-        await WaitForAsync($"(revision {later},");
-        Assert.Contains($"(revision {later},", await SucceedAsync("restore", "--output-file", Folder.Child("x")), StringComparison.Ordinal);
+        var history = (await WaitForAsync($"(revision {later},")).Output.Split('\n')[1].Split(' ')[1];
+        Assert.Contains($"(revision {later},", await SucceedAsync("restore", "--history", history, "--output-file", Folder.Child("x")));
         await restored.DeleteAsync("later");
         await SucceedAsync("--endpoints", restored.Url, "undo", "later", "--api", "3", "--revision", $"{later}");
         Assert.Equal("=1", await restored.ListAsync("later"));

@@ -58,7 +58,7 @@ public sealed class ArchiveStatusTests : ContinuousBackupTest
         using var restored = await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("new/default") });
         await WaitForAsync("(revision 1000000003,");
         Assert.False(Directory.Exists(Folder.Child("backup/left")));
-        Assert.Contains("(revision 1000000003,", await SucceedAsync("restore", "--output-file", Folder.Child("again.db")));
+        Assert.Single(Directory.GetDirectories(Folder.Child("backup/dismissed")));
     }
 
     [Fact]
@@ -75,6 +75,7 @@ public sealed class ArchiveStatusTests : ContinuousBackupTest
         using var drill = await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("drill/default") });
         await WaitForAsync("(revision 2000000002,");
         Assert.False(Directory.Exists(Folder.Child("backup/left")));
+        Assert.Contains("at the same time", (await RunAsync("archive", "status")).Output, StringComparison.Ordinal); // Although it is idle.
         await original.PutAsync("key", "after");
         await WaitForAsync("(revision 3,");
         await SucceedAsync("archive", "verify");

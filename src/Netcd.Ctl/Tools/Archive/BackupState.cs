@@ -43,7 +43,7 @@ internal sealed record BackupState(
             .Select(spans => new BackupState(spans, Heartbeat.Read(session.Store, spans[^1]), Verification: null, LeftBehind: [], now))
             .ToList();
         var state = all.OrderBy(static one => one.End.TimeMs).Last();
-        state = all.Find(one => one == state || (one.IsCurrent && state.IsRival(one))) ?? state; // Of two that run, always the older.
+        state = all.Find(one => one == state || (one.IsCurrent && one.End.Time > state.Spans[0].HistoryStart)) ?? state; // Not by turns.
         var timeline = state.Chain.TimelineId;
         return state with
         {
@@ -91,15 +91,15 @@ internal sealed record BackupState(
             yield return Fault($"The kept point {point}", "Check the object store.", Alert.NetcdBackupUnverified);
         }
 
-        foreach (var history in Rivals)
+        foreach (var history in Rivals.Except(LeftBehind))
         {
             yield return Fault(
-                $"History {history} was written at the same time as history {Chain.TimelineId}, so one of them is of another cluster",
+                $"History {history} may have been written at the same time as history {Chain.TimelineId}, by another cluster",
                 "Give each cluster a --backup-url of its own and dismiss the other history, or choose one with --history.",
                 Alert.NetcdHistoryLeftBehind);
         }
 
-        foreach (var history in LeftBehind.Except(Rivals))
+        foreach (var history in LeftBehind)
         {
             yield return Fault(
                 $"History {history} has ended, and history {Chain.TimelineId} may lack its writes",
@@ -108,8 +108,9 @@ internal sealed record BackupState(
     }
 
     /// <summary>A copy that this timeline has outlived is none. An original that has stopped after its copy began is one.</summary>
-    private bool IsRival(BackupState other) => other.Chain != Chain && other.End.Time > Spans[0].HistoryStart
-        && End.Time > other.Spans[0].HistoryStart && (other.IsCurrent || other.Spans[0].HistoryStart < Spans[0].HistoryStart);
+    private bool IsRival(BackupState other) => other.Chain != Chain && ((other.IsCurrent && other.Chain.Cluster != Chain.Cluster)
+        || (other.End.Time > Spans[0].HistoryStart && End.Time > other.Spans[0].HistoryStart
+            && (other.IsCurrent || other.Spans[0].HistoryStart < Spans[0].HistoryStart)));
 
     private static Finding Fault(string text, string advice, Alert alert) =>
         new(FindingLevel.Fault, SingleLine.Escape(text.TrimEnd('.')), advice, alert);

@@ -98,7 +98,9 @@ internal sealed class TimelineWriter(AgentContext agent, AgentTurn turn, string?
         var entry = new Entry { Type = EntryType.Normal, Id = id };
         var last = new ArchivedEntry(entry, point, ApplyRules.None) { Clock = snapshot.Time.Clock };
         var chain = NewChain(last);
-        if (snapshot.DismissedTimeline is { } dismissed && _leftTimelines.Contains(dismissed))
+
+        // A cluster with another ID may be a drill that the endpoints lead to, so only a person dismisses the original there.
+        if (snapshot.DismissedTimeline is { } dismissed && dismissed != otherTimeline && _leftTimelines.Contains(dismissed))
         {
             await agent.Threads.Run(() => new LeftTimelines(agent.Archive).GiveUp(dismissed));
             _leftTimelines.RemoveAll(left => left == dismissed);

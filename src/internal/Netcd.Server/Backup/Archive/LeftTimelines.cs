@@ -55,12 +55,13 @@ public sealed class LeftTimelines(ArchiveStore archive)
         return activity.Bases.Select(static name => name.Chain.TimelineId).Distinct()
             .Where(timeline => ends.LastOrDefault(name => name.StartsWith($"{EndFolder}{timeline}/", StringComparison.Ordinal)) is { } end
                 && (activity.FindLastMs(timeline) ?? 0) is var lastMs && string.CompareOrdinal(EndName(timeline, lastMs), end) <= 0
-                && HasEnded(lastMs))
+                && HasEnded(timeline, lastMs))
             .ToHashSet();
 
-        // An idle timeline shows that it runs only by its next heartbeat.
-        bool HasEnded(long lastMs) => Math.Abs(archive.NowMs - lastMs) > Heartbeat.SilenceMax.TotalMilliseconds
-            || activity.Bases.Any(name => name.Chain.StartMs > lastMs);
+        // An idle timeline shows that it runs only by its next heartbeat. A later cluster with its ID has taken its members' addresses.
+        bool HasEnded(string timeline, long lastMs) => Math.Abs(archive.NowMs - lastMs) > Heartbeat.SilenceMax.TotalMilliseconds
+            || (activity.Bases.First(name => name.Chain.TimelineId == timeline).Chain.Cluster is var cluster
+                && activity.Bases.Any(name => name.Chain.Cluster == cluster && name.Chain.StartMs > lastMs));
     }
 
     /// <summary>Records that a timeline need not be restored, as far as it has got.</summary>

@@ -17,7 +17,10 @@ public sealed class KeptPoints(ArchiveStore archive)
 
     /// <summary>Lists the objects of a point, also those of an interrupted upload or deletion. Manifests come first.</summary>
     public IReadOnlyList<string> ListObjects(string name) =>
-        [.. archive.Objects.List(ArchiveStore.KeptFolder, after: "").Where(found => BaseName.Parse(found)?.KeptAs == name)];
+    [
+        .. archive.Objects.List(ArchiveStore.KeptFolder, after: "")
+            .Where(found => BaseName.Parse(found)?.KeptAs == name || found == ReservationOf(name)),
+    ];
 
     /// <summary>Stores the state of a replay as a base of its own, under the reader's first key.</summary>
     /// <param name="name">A valid name that no point has.</param>
@@ -27,20 +30,13 @@ public sealed class KeptPoints(ArchiveStore archive)
     public BaseName Add(string name, ArchiveSpan span, ArchiveReplay replay)
     {
         Invariant.Holds(IsValidName(name));
+        Reserve(name);
         using var pin = replay.V3Store.PinValues();
         var (image, leaseTtlSecondsMin) = replay.Freeze();
         var kept = new BaseName(span.Chain, image.Index, archive.NowMs) { KeptAs = name };
         var manifest = image.WriteParts(
             (number, part) => archive.Objects.TryCreate(kept.PartName(number), archive.Seal(kept.PartName(number), part.Span)),
             pace: static buckets => [.. buckets], CancellationToken.None);
-
-        // Of two calls at the same time, at least the later one sees the other's parts.
-        if (ListObjects(name).ToLookup(found => BaseName.Parse(found) == kept) is var objects && objects[false].Any())
-        {
-            archive.TryDelete(objects[true]);
-            throw new ArchiveException($"Another command has begun to keep a point {name}, so this one has kept nothing.");
-        }
-
         manifest = manifest with
         {
             Head = manifest.Head with { Clocks = span.End.Clocks },
@@ -57,6 +53,19 @@ public sealed class KeptPoints(ArchiveStore archive)
         foreach (var found in ListObjects(name))
         {
             archive.Objects.Delete(found);
+        }
+    }
+
+    private static string ReservationOf(string name) => $"{ArchiveStore.KeptFolder}reserved/{name}";
+
+    /// <summary>It reads the object again, since a repeated upload finds its own, and some stores replace one.</summary>
+    private void Reserve(string name)
+    {
+        var own = archive.Seal(ReservationOf(name), Guid.NewGuid().ToByteArray());
+        archive.Objects.TryCreate(ReservationOf(name), own);
+        if (!own.Span.SequenceEqual(archive.ReadStored(ReservationOf(name))))
+        {
+            throw new ArchiveException($"Another command has begun to keep a point {name}, so this one has kept nothing.");
         }
     }
 }

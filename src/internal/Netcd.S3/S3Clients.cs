@@ -106,7 +106,7 @@ internal sealed class S3Clients : IDisposable
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
         };
         config.MaxErrorRetry = Math.Max(config.MaxErrorRetry, RetriesMin);
-        if ((_endpoint ?? config.ServiceURL) is { } endpoint)
+        if ((_endpoint ?? config.ServiceURL ?? _settings.ReadEndpoint()) is { } endpoint)
         {
             // Other servers seldom have a host name for each bucket.
             (config.ServiceURL, config.ForcePathStyle) = (endpoint, !isVirtualHosted);

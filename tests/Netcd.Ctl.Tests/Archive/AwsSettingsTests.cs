@@ -58,14 +58,27 @@ public sealed class AwsSettingsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", "virtual")]
-    [InlineData("path", "path")]
-    public void The_profile_has_the_addressing_style_unless_the_variable_is_set(string variable, string expected)
+    [InlineData("", "job", "virtual")]
+    [InlineData("", "", "auto")]
+    [InlineData("path", "job", "path")]
+    public void The_profile_has_the_addressing_style_unless_the_variable_is_set(string variable, string profile, string expected)
     {
         File.WriteAllText(
             _folder.Child("config"), "[default]\ns3 =\n  addressing_style = auto\n[profile job]\ns3 =\n  addressing_style = virtual\n");
 
-        Assert.Equal(expected, new AwsSettings(Variables(("AWS_S3_ADDRESSING_STYLE", variable))).ReadAddressingStyle());
+        var settings = new AwsSettings(Variables(("AWS_S3_ADDRESSING_STYLE", variable), ("AWS_PROFILE", profile)));
+
+        Assert.Equal(expected, settings.ReadAddressingStyle());
+    }
+
+    [Fact]
+    public void A_profile_with_a_block_for_S3_keeps_its_endpoint()
+    {
+        File.WriteAllText(
+            _folder.Child("config"),
+            $"[profile job] # nightly\r\ns3 =\r\n\taddressing_style = path\r\n; endpoint_url = old\r\nendpoint_url={_s3.Url}\r\n");
+
+        Assert.Equal(_s3.Url, new AwsSettings(Variables()).ReadEndpoint());
     }
 
     [Theory]

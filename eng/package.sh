@@ -282,9 +282,6 @@ for target in "$@"; do
     linux-x64-baseline)
         linux "$work/$name" amd64-baseline amd64 amd64
         red_hat amd64-baseline x86_64
-        for file in "$packages"/etcd-v*-amd64.tar*; do # Also under their names of 0.4.0.
-            [ ! -e "$file" ] || ln "$file" "${file%-amd64.*}-amd64-baseline.${file##*-amd64.}"
-        done
         ;;
     linux-arm64)
         linux "$work/$name" arm64 arm64 arm64

@@ -4,6 +4,7 @@ using Netcd.Api.V3.Messages;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Simulation.Clients.V3;
 using Netcd.Simulation.Network;
+using Netcd.TestKit.Network;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Tests;
@@ -28,7 +29,7 @@ public abstract class ContenderTestBase : IAsyncLifetime
             "a",
             "b",
             "c");
-        Cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
+        Cluster.Network.Status = MemoryNetwork.NetcdStatus;
         Cluster.Network.ServeLeaseRequest = (url, request) => SimulatedInquiry.ReadTimeToLiveAsync(Cluster[new Uri(url).Host], request);
         Leader = await Cluster.LeaderAsync();
         Follower = Cluster.Members.First(member => member != Leader);

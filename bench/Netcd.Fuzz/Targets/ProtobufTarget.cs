@@ -9,7 +9,7 @@ using Netcd.Api.V3.Methods;
 using Netcd.GoText;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
-using Netcd.Mvcc.Netcd010;
+using Netcd.Mvcc.OldData;
 using Netcd.Mvcc.Requests;
 using Netcd.Raft;
 using Netcd.Raft.Membership;

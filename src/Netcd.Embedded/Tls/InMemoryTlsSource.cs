@@ -7,12 +7,7 @@ namespace Netcd.Embedded.Tls;
 /// <summary>Provides the host with the application's in-memory certificates.</summary>
 internal sealed class InMemoryTlsSource(EmbeddedTls tls) : ITlsSource
 {
-    public TlsPolicy Policy { get; } = new()
-    {
-        RequiresClientCertificate = tls.RequiresClientCertificate,
-        MatchesCommonNameAsHost = true,
-        ReportsIssuerNames = false,
-    };
+    public TlsPolicy Policy { get; } = new() { RequiresClientCertificate = tls.RequiresClientCertificate };
 
     public TlsMaterial Current { get; } = new(
         new(SentChain.Complete(SystemTls.CreateContext(tls.Certificate, SentChain.Sendable(tls.Intermediates)), tls.Intermediates)),

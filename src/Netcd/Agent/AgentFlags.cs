@@ -111,7 +111,7 @@ internal static class AgentFlags
         return
         [
             .. rules.Where(static rule => rule.IsWrong).Select(static rule => rule.Problem),
-            .. flags.Get(BackupFlags.Url).Length > 0 ? BackupFlags.Problems(flags, isNewMember: true) : [],
+            .. flags.Get(BackupFlags.Url).Length > 0 ? BackupFlags.Problems(flags) : [],
             .. flags.LateProblems(DialTimeout, CommandTimeout, SnapshotInterval), .. LogFlags.Problems(flags),
         ];
 

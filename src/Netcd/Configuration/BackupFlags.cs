@@ -38,8 +38,7 @@ internal static class BackupFlags
         }
         : null;
 
-    /// <summary>A mistyped URL stops only a new member, since netcd 0.2.0 started with it.</summary>
-    public static IEnumerable<string> Problems(FlagValues flags, bool isNewMember)
+    public static IEnumerable<string> Problems(FlagValues flags)
     {
         var url = flags.Get(Url);
         if (url.Length == 0)
@@ -47,18 +46,13 @@ internal static class BackupFlags
             return flags.Get(KeyFile).Length > 0 ? [$"{flags.NameOf(KeyFile)} has no effect without {Url}: there would be no backup"] : [];
         }
 
-        return ObjectStores.FindProblem(url) is { } problem && (isNewMember || !ObjectStores.IsMistyped(url))
+        return ObjectStores.FindProblem(url) is { } problem
             ? [$"{flags.NameOf(Url)} is invalid: {problem}"]
             : flags.LateProblems(Retention).Concat(flags.LateProblems(Keep));
     }
 
-    public static IEnumerable<StartupNote> Notes(FlagValues flags) => flags.Get(Url) switch
-    {
-        "" => [],
-        var url when ObjectStores.FindProblem(url) is { } problem =>
-            [new(LogLevel.Error, $"{flags.NameOf(Url)} is invalid: {problem}. This member writes no backup until you correct the flag")],
-        var url => ObjectStores.FindWarning(url) is { } warning ? [new(LogLevel.Warning, $"{flags.NameOf(Url)}: {warning}")] : [],
-    };
+    public static IEnumerable<StartupNote> Notes(FlagValues flags) =>
+        ObjectStores.FindWarning(flags.Get(Url)) is { } warning ? [new(LogLevel.Warning, $"{flags.NameOf(Url)}: {warning}")] : [];
 
     private static IObjectStore OpenBucket(BucketUrl url) =>
         url.IsAzure ? new AzureObjectStore(url, ReadVariable) : new S3ObjectStore(url, ReadVariable);

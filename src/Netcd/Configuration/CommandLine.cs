@@ -165,7 +165,7 @@ internal abstract record CommandLine
         return
         [
             .. SettingsValidator.CombinationProblems(flags, settings),
-            .. BackupFlags.Problems(flags, isNewMember: !memberExists && !settings.RunsAsProxy),
+            .. BackupFlags.Problems(flags),
             .. settings.RunsAsProxy ? ProxyFlags.Problems(flags, settings)
                 : startsCluster ? SettingsValidator.NewClusterProblems(settings) : [],
         ];

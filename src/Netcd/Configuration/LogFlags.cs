@@ -51,24 +51,17 @@ internal static class LogFlags
     public static LogRotation? RotationOf(FlagValues flags) =>
         flags.Get(Rotates) && LogRotation.TryParse(flags.Get(RotationConfig), out var rotation, out _) ? rotation : null;
 
-    public static TimeSpan WarningApplyOf(FlagValues flags) => ValidOrDefault(WarningApply, flags);
-
     /// <summary>As in etcd, 0 means the default. The text decides, since 1ns also reads as zero.</summary>
     public static TimeSpan WarningUnaryOf(FlagValues flags) =>
-        flags.TextOf(WarningUnary).AsSpan().ContainsAnyInRange('1', '9') ? ValidOrDefault(WarningUnary, flags) : WarningUnary.Default;
+        flags.TextOf(WarningUnary).AsSpan().ContainsAnyInRange('1', '9') ? flags.Get(WarningUnary) : WarningUnary.Default;
 
     public static IEnumerable<string> Problems(FlagValues flags) =>
         flags.Get(Rotates) && !LogRotation.TryParse(flags.Get(RotationConfig), out _, out var problem)
             ? [$"{flags.NameOf(RotationConfig)}: {problem}"]
-            : [];
+            : flags.LateProblems(WarningApply, WarningUnary);
 
     public static IEnumerable<StartupNote> Notes(FlagValues flags)
     {
-        foreach (var problem in flags.LateProblems(WarningApply, WarningUnary)) // 0.3.0 starts with any value.
-        {
-            yield return new(LogLevel.Warning, $"{problem}; the default holds");
-        }
-
         if (flags.Get(Rotates) && !LogOutputs.HasRotatableFile(flags.Get(EtcdFlags.LogOutputs)))
         {
             yield return new(
@@ -85,7 +78,4 @@ internal static class LogFlags
             yield return new(LogLevel.Warning, $"{flags.NameOf(RotationConfig)}: unknown key {StrayText.Sanitize(key)} - ignoring");
         }
     }
-
-    private static TimeSpan ValidOrDefault(Flag<TimeSpan> flag, FlagValues flags) =>
-        flags.LateProblems(flag).Any() ? flag.Default : flags.Get(flag);
 }

@@ -77,7 +77,7 @@ internal static class MemberOptionsFactory
         PersistsLeaseCheckpoints = flags.Get(FeatureGates.LeaseCheckpointPersist),
         Archive = BackupFlags.Read(flags),
         WatchHistory = flags.Get(EtcdFlags.WatchHistory),
-        WarningApplyDuration = LogFlags.WarningApplyOf(flags),
+        WarningApplyDuration = flags.Get(LogFlags.WarningApply),
         WarningUnaryDuration = LogFlags.WarningUnaryOf(flags),
         Seed = (ulong)Random.Shared.NextInt64(),
     };

@@ -63,12 +63,7 @@ public sealed class MemberMarkers
 
     private MarkerFile AlarmHandled => Marker("alarm-handled");
 
-    /// <summary>Returns whether a peer was last known to store v3 data.</summary>
-    public bool IsV3Peer(MemberId peer) => V3Peer(peer).IsSet;
-
-    public void SetV3Peer(MemberId peer, bool keepsV3) => V3Peer(peer).Set(keepsV3);
-
-    /// <summary>Returns whether a peer was last known to enforce v3 users and roles.</summary>
+    /// <summary>Returns whether a peer was last known to store v3 data, and to enforce v3 users and roles.</summary>
     public bool IsV3AuthPeer(MemberId peer) => V3AuthPeer(peer).IsSet;
 
     public void SetV3AuthPeer(MemberId peer, bool keepsUsers) => V3AuthPeer(peer).Set(keepsUsers);
@@ -96,9 +91,6 @@ public sealed class MemberMarkers
     ];
 
     public void AddRestoredFrom(ClusterId cluster) => Marker($"{RestoredPrefix}{cluster}").Set(value: true);
-
-    /// <summary>Deletes the file by which netcd 0.6.0 would force a new cluster after a rollback.</summary>
-    public void ClearLostQuorum() => Marker("lost-quorum").Set(value: false);
 
     /// <summary>Returns when the last scrub ended; null if none has.</summary>
     public DateTimeOffset? ReadScrubEnd() => ListScrubs()
@@ -151,8 +143,6 @@ public sealed class MemberMarkers
 
     private IEnumerable<string> ListScrubs() =>
         _fileSystem.List(_directory).Where(static name => name.StartsWith(ScrubPrefix, StringComparison.Ordinal));
-
-    private MarkerFile V3Peer(MemberId peer) => Marker($"v3-peer-{peer}");
 
     private MarkerFile V3AuthPeer(MemberId peer) => Marker($"v3-auth-peer-{peer}");
 

@@ -394,6 +394,7 @@ public sealed class Member : IAsyncDisposable
     /// <remarks>A member whose driver is busy responds after a second, without the members' progress.</remarks>
     public async Task<ClusterStatus> ReadStatusAsync() => await _status.ReadAsync() with
     {
+        Version = Build.Version,
         Backup = BackupAnnouncement,
         BackupIndex = BackupIndex,
         IsStateDamaged = IsStateDamaged,

@@ -81,11 +81,13 @@ internal sealed class SharedComponents
         var restore = new RepeatedRestoreGate(isUnstartedRestore, History, Membership, inquiry, time, logger);
         var published = options.AdvertiseClientUrls is [] ? null : start.PublishedIndex; // Such a run makes the peers forget it.
         var bootstrap = new SecondBootstrapGate(published, History, Membership, inquiry, time, logger);
+        var oldPeers = new OldPeerGate(options.Guards, logger);
         Receiver = new PeerReceiver(Id, Membership, Inbox)
         {
             Admits = message =>
             {
-                var isAdmitted = History.Admits(message) && restore.Admits(message) && bootstrap.Admits(message) && Votes.Admits(message);
+                var isAdmitted = oldPeers.Admits(message.From)
+                    && History.Admits(message) && restore.Admits(message) && bootstrap.Admits(message) && Votes.Admits(message);
                 if (isAdmitted)
                 {
                     LeaderContact.Observe(message);
@@ -110,7 +112,7 @@ internal sealed class SharedComponents
         Disk = new DiskWatchdog(Node, Wal, State.V2Store, options, logger);
         ClockSync = new LeaderClockSync(Node, Clock, options.Threads);
         Mixed = new MixedCluster(
-            Membership, State, VersionChoice, directory, Node, Peers, inquiry, work => Inbox.Post(work), Clock, logger,
+            Membership, State, VersionChoice, oldPeers, directory, Node, Peers, inquiry, work => Inbox.Post(work), Clock, logger,
             Lifetime.Stopping);
         Successors = new SuccessorChoice(Node, Peers, options.ElectionTicks);
         SlowDisk = new SlowDiskHandover(Node, Successors, Disk, options, time, logger);

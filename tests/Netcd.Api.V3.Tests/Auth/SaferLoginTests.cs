@@ -21,7 +21,7 @@ public sealed class SaferLoginTests
             InitialCluster = [RunningCluster.InitialMemberOf("a"), RunningCluster.InitialMemberOf("b")],
         });
         cluster.Network.Status = System.Text.Encoding.UTF8.GetBytes(
-            $$$"""{"v3Revision":1,"v3AuthEnabled":false,"settings":{"{{{flag}}}":"1m0s","bcrypt-cost":"5"}}""");
+            $$$"""{"v3Revision":1,"historyId":"0-0","settings":{"{{{flag}}}":"1m0s","bcrypt-cost":"5"}}""");
         await cluster.RestartAsync("a");
         await cluster.RestartAsync("b");
         await cluster.PublishedAsync();

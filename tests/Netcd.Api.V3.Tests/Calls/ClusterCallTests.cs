@@ -7,6 +7,7 @@ using Netcd.Server.Admission;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Server.V2.Auth;
 using Netcd.Simulation.Clients.V3;
+using Netcd.TestKit.Network;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Tests.Calls;
@@ -21,7 +22,7 @@ public sealed class ClusterCallTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true }, "a", "b", "c");
-        _cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
+        _cluster.Network.Status = MemoryNetwork.NetcdStatus;
         _leader = await _cluster.LeaderAsync();
         _followers = [.. _cluster.Members.Where(member => member != _leader)];
     }

@@ -4,6 +4,7 @@ using Netcd.Api.V3.Messages;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Simulation.Clients.V3;
 using Netcd.TestKit.HandOver;
+using Netcd.TestKit.Network;
 using Netcd.Wire;
 using Action = Netcd.Api.V3.Messages.DowngradeRequest.Types.DowngradeAction;
 
@@ -81,7 +82,7 @@ public sealed class DowngradeCallTests
     {
         var cluster = await RunningCluster.BootstrapAsync(
             options => options with { ServesV3 = true, RequestedVersion = new Version(3, minor), SnapshotCount = 5 }, names);
-        cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false,"wayBackClosed":false}"""u8.ToArray();
+        cluster.Network.Status = MemoryNetwork.NetcdStatus;
         await cluster.TickAsync(count: 105); // Until the peers are probed again, and known as netcds.
         await cluster.TickUntilAsync(() => cluster.Members.All(member => member.Cluster.ParsedVersion?.Minor == minor), "the version");
         return cluster;

@@ -11,6 +11,7 @@ using Netcd.Server.Tests.Cluster;
 using Netcd.Simulation.Clients.V3;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Logging;
+using Netcd.TestKit.Network;
 using Netcd.TestKit.Processes;
 using Member = Netcd.Server.Member;
 
@@ -460,7 +461,7 @@ public sealed class FullStoreTests : IAsyncLifetime, IDisposable
         _cluster = RunningCluster.Create(options => _settings.GetValueOrDefault(options.Name, static same => same)(
             options with { ServesV3 = true, QuotaBytes = Quota, InitialCluster = [.. names.Select(RunningCluster.InitialMemberOf)] }));
         _cluster.Loggers = _log;
-        _cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false,"sendsRepairs":true}"""u8.ToArray();
+        _cluster.Network.Status = MemoryNetwork.NetcdStatus;
         foreach (var name in names)
         {
             await _cluster.RestartAsync(name);
@@ -549,6 +550,6 @@ public sealed class FullStoreTests : IAsyncLifetime, IDisposable
 
     private void Report(Member member) =>
         _cluster.Network.StatusAt[member.Cluster.Members[member.Id].PeerUrls[0]] = member.V3.AutoDisarm.HasHadRoom is { } v3Room
-            ? JsonSerializer.SerializeToUtf8Bytes(new { v3Revision = 1, v3AuthEnabled = false, sendsRepairs = true, v3Room })
+            ? JsonSerializer.SerializeToUtf8Bytes(new { v3Revision = 1, historyId = "0-0", v3Room })
             : _cluster.Network.Status;
 }

@@ -9,6 +9,7 @@ using Netcd.Server.Scheduling;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Simulation.Clients.V3;
 using Netcd.Store.V2;
+using Netcd.TestKit.Network;
 using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Tests.Calls;
@@ -233,7 +234,7 @@ public sealed class QuotaCallTests : IAsyncLifetime
     private async Task FoundAsync(Func<MemberOptions, MemberOptions> adapt, params string[] names)
     {
         _cluster = await RunningCluster.BootstrapAsync(options => adapt(options with { ServesV3 = true }), names);
-        _cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
+        _cluster.Network.Status = MemoryNetwork.NetcdStatus;
         _leader = await _cluster.LeaderAsync();
     }
 

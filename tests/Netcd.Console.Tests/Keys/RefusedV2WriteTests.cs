@@ -27,7 +27,7 @@ public sealed class RefusedV2WriteTests(BrowserFixture browser)
             await session.FillAsync("Path", "/colour");
             await session.ConfirmAsync("Create");
 
-            await session.ExpectTextAsync("needs every member to be netcd 0.2.0 or later");
+            await session.ExpectTextAsync("needs every member to run netcd");
         },
         "--dialect=3.6");
 

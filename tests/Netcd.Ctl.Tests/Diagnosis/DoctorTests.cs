@@ -421,9 +421,6 @@ public sealed class DoctorTests
         "The disk of member one needs 120 ms per fsync on average")]
     [InlineData("netcd_disk_backend_wait_seconds 19", "Member one has waited 19 s for a commit to db")]
     [InlineData(
-        "netcd_server_refuses_writes 0\netcd_mvcc_db_total_size_in_bytes 9e+09\netcd_server_quota_backend_bytes 1e+10",
-        "The disk of member one has 1000 MB left, beside 9000 MB of its data")]
-    [InlineData(
         "netcd_server_refuses_writes 0\nnetcd_data_size_in_bytes 9e+09\nnetcd_data_free_in_bytes 1e+09\netcd_server_quota_backend_bytes "
             + "2e+09",
         "The disk of member one has 1000 MB left, beside 9000 MB of its data")]

@@ -7,7 +7,7 @@ using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
-using Netcd.Disk.Netcd010;
+using Netcd.Disk.OldData;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.TestKit.Files;

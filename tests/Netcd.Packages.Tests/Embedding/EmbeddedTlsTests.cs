@@ -9,7 +9,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Packages.Tests.Embedding;
 
-/// <summary>Where the TLS rules of an embedded member differ from the executable's.</summary>
+/// <summary>An embedded member has the TLS rules of the executable.</summary>
 public sealed class EmbeddedTlsTests : IDisposable
 {
     private readonly CertificateFolder _folder = new();
@@ -19,7 +19,7 @@ public sealed class EmbeddedTlsTests : IDisposable
     public EmbeddedTlsTests()
     {
         var authority = _folder.NewAuthority("root");
-        var issued = authority.Issue("member", new CertificateSpec { CommonName = "localhost", Hosts = ["127.0.0.1"] });
+        var issued = authority.Issue("member", new CertificateSpec { Hosts = ["127.0.0.1"] });
         _authorities = [X509Certificate2.CreateFromPem(authority.Pem)];
         _certificate = X509Certificate2.CreateFromPemFile(issued.CertFile, issued.KeyFile);
     }
@@ -27,23 +27,7 @@ public sealed class EmbeddedTlsTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_peer_may_have_its_host_as_common_name()
-    {
-        string[] peers = [$"https://localhost:{FreePorts.Take()}", $"https://localhost:{FreePorts.Take()}"];
-        var members = await Task.WhenAll(peers.Select((peer, number) =>
-        {
-            var options = OptionsOf($"n{number}");
-            (options.ListenPeerUrls, options.PeerTls, options.InitialCluster) = (peer, options.ClientTls, $"n0={peers[0]},n1={peers[1]}");
-            return EmbeddedMember.StartAsync(options);
-        }));
-        await using var first = members[0];
-        await using var second = members[1];
-
-        await Task.WhenAll(first.Ready, second.Ready).WaitAsync(Poll.Deadline);
-    }
-
-    [Fact]
-    public async Task The_name_of_a_CA_identifies_no_user()
+    public async Task The_name_of_a_CA_identifies_a_user_as_in_etcd()
     {
         await using var member = await EmbeddedMember.StartAsync(OptionsOf("n"));
         using var client = new NetcdClient(
@@ -54,7 +38,7 @@ public sealed class EmbeddedTlsTests : IDisposable
         using var http = CreateHttpClient();
         using var response = await http.GetAsync(new Uri(member.Endpoints[0], "/v2/auth/users"));
 
-        Assert.Equal((HttpVersion.Version20, HttpStatusCode.Unauthorized), (response.Version, response.StatusCode));
+        Assert.Equal((HttpVersion.Version20, HttpStatusCode.OK), (response.Version, response.StatusCode));
     }
 
     private EmbeddedMemberOptions OptionsOf(string name) => new()

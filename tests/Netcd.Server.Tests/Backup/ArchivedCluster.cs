@@ -10,6 +10,7 @@ using Netcd.Server.Proposals;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Store.V2;
 using Netcd.TestKit.Logging;
+using Netcd.TestKit.Network;
 using Netcd.TestKit.Time;
 using Netcd.Wire;
 
@@ -64,7 +65,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
         };
         var cluster = started.Cluster = await RunningCluster.BootstrapAsync(
             options => adapt(options with { ServesV3 = true, Archive = archive, SegmentBytes = 500_000 }));
-        (cluster.Loggers, cluster.Network.Status) = (started.Log, """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray());
+        (cluster.Loggers, cluster.Network.Status) = (started.Log, MemoryNetwork.NetcdStatus);
         foreach (var name in names)
         {
             await cluster.StartAsync(name, options => options with { InitialCluster = [.. names.Select(RunningCluster.InitialMemberOf)] });

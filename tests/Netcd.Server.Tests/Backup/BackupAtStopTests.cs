@@ -91,7 +91,7 @@ public sealed class BackupAtStopTests : IDisposable
             "a", "b", "c");
         var members = run.Cluster.Members.ToDictionary(member => member.Cluster.Members[member.Id].PeerUrls[0]);
         run.Cluster.Network.ReadStatus = url => Encoding.UTF8.GetBytes(
-            $$"""{"v3Revision":1,"answeredBy":"{{members[url].Id}}","backup":"{{members[url].BackupAnnouncement}}"}""");
+            $$"""{"v3Revision":1,"historyId":"0-0","answeredBy":"{{members[url].Id}}","backup":"{{members[url].BackupAnnouncement}}"}""");
         await run.UntilAsync("all know the timeline", () => members.Values.All(member => member.BackupAnnouncement is not ""));
         await run.PutAsync("first", "1");
         await run.WaitForArchiveAsync();

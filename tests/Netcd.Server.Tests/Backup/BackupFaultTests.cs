@@ -90,7 +90,7 @@ public sealed class BackupFaultTests : IDisposable
         Assert.Equal(await run.DescribeAsync(), run.Restore(new(), [Assert.Single(run.ReadSpans())]));
 
         void AnnounceProgress() => run.Cluster.Network.Status = Encoding.UTF8.GetBytes($$"""
-            {"v3Revision":1,"v3AuthEnabled":false,"answeredBy":"{{writer.Id}}","backup":"{{writer.BackupAnnouncement}}",
+            {"v3Revision":1,"historyId":"0-0","answeredBy":"{{writer.Id}}","backup":"{{writer.BackupAnnouncement}}",
              "backupIndex":{{writer.BackupIndex}}}
             """);
     }
@@ -392,35 +392,19 @@ public sealed class BackupFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_leader_with_a_mistyped_url_serves_and_its_backup_falls_behind()
-    {
-        var url = _directory.Child("s3:/bucket");
-        await using var run = await ArchivedCluster.StartAsync(
-            Archive, options => options with { Archive = options.Archive! with { Url = url } }, isDown: false, "a");
-
-        await run.PutAsync("key", "value");
-        await run.UntilAsync("its archiver reports it too", () => run.Log.Count("is invalid: it looks like a mistyped URL") > 1);
-
-        Assert.True(run.Cluster["a"].ArchiveStatus is { IsWriter: true, BehindSince: not null, LastWrite: null });
-        Assert.False(Directory.Exists(url));
-    }
-
-    [Theory]
-    [InlineData("local")]
-    [InlineData("s3:/bucket")]
-    public async Task A_member_that_does_not_see_the_writers_objects_says_so(string folder)
+    public async Task A_member_that_does_not_see_the_writers_objects_says_so()
     {
         await using var run = await ArchivedCluster.StartAsync(
             Archive,
             options => options.Name != "c" ? options : options with
             {
-                Archive = options.Archive! with { Url = _directory.Child(folder) },
+                Archive = options.Archive! with { Url = _directory.Child("local") },
                 AvoidsLeadership = true,
             },
             "a", "b", "c");
         var writer = await run.Cluster.LeaderAsync();
         run.Cluster.Network.Status = Encoding.UTF8.GetBytes(
-            $$"""{"v3Revision":1,"v3AuthEnabled":false,"answeredBy":"{{writer.Id}}","backup":"{{writer.BackupAnnouncement}}"}""");
+            $$"""{"v3Revision":1,"historyId":"0-0","answeredBy":"{{writer.Id}}","backup":"{{writer.BackupAnnouncement}}"}""");
 
         await run.UntilAsync("c warns", () => run.Cluster["c"].ArchiveStatus!.IsApart);
 

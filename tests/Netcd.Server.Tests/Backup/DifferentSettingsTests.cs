@@ -138,13 +138,13 @@ public sealed class DifferentSettingsTests : IDisposable
     }
 
     private static void AssertAllEncrypted(ArchivedCluster run) => Assert.All(
-        run.Store.Objects.List("", after: "").Where(static name => !name.Contains("7fffffffffffffff", StringComparison.Ordinal)
-            && !name.StartsWith(ArchiveStore.ProbeFolder, StringComparison.Ordinal)), // A probe may be gone when it is read.
+        run.Store.Objects.List("", after: "").Where(static name =>
+            !name.StartsWith(ArchiveStore.ProbeFolder, StringComparison.Ordinal)), // A probe may be gone when it is read.
         name => run.Store.Read(name));
 
     /// <summary>Gives a member the status that its API would have.</summary>
     private static void Report(ArchivedCluster run, string name) => run.Cluster.Network.StatusAt[RunningCluster.UrlOf(name)] =
-        JsonSerializer.SerializeToUtf8Bytes(new { v3Revision = 1, v3AuthEnabled = false, settings = run.Cluster[name].Settings.Values });
+        JsonSerializer.SerializeToUtf8Bytes(new { v3Revision = 1, historyId = "0-0", settings = run.Cluster[name].Settings.Values });
 
     private async Task<ArchivedCluster> StartAsync(
         Func<MemberOptions, MemberOptions> change, bool reports, CompactionRule? rule = null, ArchiveOptions? archive = null)

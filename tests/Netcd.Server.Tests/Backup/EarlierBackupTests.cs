@@ -57,13 +57,6 @@ public sealed class EarlierBackupTests : IDisposable
         Assert.Equal((before.Chain, before.First), (after.Chain, after.First));
         Assert.Contains("/later=1", run.Restore(new(), [after]), StringComparison.Ordinal);
         run.Verify();
-
-        // The reader of 0.2.0 sees no new segment. It takes this for the newest base, and refuses the end.
-        var newest = run.Store.Objects.List(ArchiveStore.BaseFolder, after: "").Select(BaseName.Parse).OfType<BaseName>()
-            .Where(name => name.Chain.History == after.Chain.History).MaxBy(static name => name.Chain.StartMs);
-        var refusal = Assert.Throws<ArchiveException>(() => run.Store.ReadManifest(newest));
-        Assert.Contains("has format version 2", refusal.Message, StringComparison.Ordinal);
-        Assert.NotEqual(after.Chain.Cluster, newest.Chain.Cluster);
     }
 
     [Theory]

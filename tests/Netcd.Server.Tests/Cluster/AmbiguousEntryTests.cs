@@ -1,13 +1,10 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk;
 using Netcd.Mvcc.Commands;
-using Netcd.Mvcc.Netcd010;
+using Netcd.Mvcc.OldData;
 using Netcd.Raft;
 using Netcd.Raft.Log;
-using Netcd.Raft.Messages;
 using Netcd.Server.Options;
-using Netcd.TestKit.Files;
 using Netcd.Wire;
 using static Netcd.TestKit.Fuzzing.ProtoMutation;
 
@@ -42,32 +39,6 @@ public sealed class AmbiguousEntryTests
         Assert.Equal(canonical is null ? null : EntryEnvelope.Encode(kind, canonical, header).ToArray(), rewritten?.ToArray());
     }
 
-    [Theory]
-    [InlineData(MessageType.Propose)]
-    [InlineData(MessageType.Append)]
-    public async Task One_from_a_peer_is_neither_stored_nor_sent_on_as_it_is(MessageType carrier)
-    {
-        await using var cluster = await V3ReplicationTests.BootstrapAsync(CompactionRule.KeepAll, "a", "b", "c");
-        var leader = await cluster.LeaderAsync();
-        var follower = cluster.Members.First(member => member != leader);
-        await V3ReplicationTests.PutAsync(cluster, leader, "a", "1");
-        var sent = new ConcurrentQueue<Entry>();
-        cluster.Network.Transform = message =>
-        {
-            message.Entries.ToList().ForEach(sent.Enqueue);
-            return message.Type == carrier ? message with { Entries = [.. message.Entries.Select(WithEmptyEnd)] } : message;
-        };
-
-        await cluster.TickUntilDoneAsync(
-            follower.Proposals.ProposeRequestAsync(EntryKind.DeleteRange, Key, int.MaxValue, default).AsTask());
-
-        Assert.DoesNotContain(sent, IsAmbiguous);
-        var name = follower.Statistics.Self.Name;
-        await cluster.CrashAsync(name, CrashKind.LoseUnsynced);
-        Assert.Single(LogOf(cluster, name), static entry => EntryEnvelope.Decode(entry.Data).Kind == EntryKind.DeleteRange);
-        Assert.DoesNotContain(LogOf(cluster, name), IsAmbiguous);
-    }
-
     [Fact]
     public async Task One_in_the_WAL_deletes_one_key_and_a_snapshot_takes_it_out_of_the_replay()
     {
@@ -94,11 +65,6 @@ public sealed class AmbiguousEntryTests
     }
 
     private static bool IsAmbiguous(Entry entry) => entry.Type == EntryType.Normal && AmbiguousEntry.Rewrite(entry.Data) is not null;
-
-    private static Entry WithEmptyEnd(Entry entry) =>
-        entry.Type == EntryType.Normal && EntryEnvelope.Decode(entry.Data) is { Kind: EntryKind.DeleteRange } envelope
-            ? entry with { Data = EntryEnvelope.Encode(envelope.Kind, KeyWithEmptyEnd, envelope.Header) }
-            : entry;
 
     private static List<Entry> LogOf(RunningCluster cluster, string name)
     {

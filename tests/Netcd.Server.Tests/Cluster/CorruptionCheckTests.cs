@@ -6,6 +6,7 @@ using Netcd.Mvcc.Requests;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
 using Netcd.TestKit.Logging;
+using Netcd.TestKit.Network;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -154,7 +155,7 @@ public sealed class CorruptionCheckTests
     private static async Task<RunningCluster> BootstrapAsync(CorruptionCheckOptions checks, params string[] names)
     {
         var cluster = await RunningCluster.BootstrapAsync(options => options with { ServesV3 = true, CorruptionChecks = checks }, names);
-        cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
+        cluster.Network.Status = MemoryNetwork.NetcdStatus;
         await V3ReplicationTests.PutAsync(cluster, await cluster.LeaderAsync(), "k", "v");
         await cluster.TickUntilAsync(() => cluster.Members.All(member => member.V3.Store.CurrentRevision == 2), "all to apply it");
         return cluster;

@@ -5,6 +5,7 @@ using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Server.Proposals;
 using Netcd.Server.V3.Leases;
+using Netcd.TestKit.Network;
 using Netcd.TestKit.Time;
 using Netcd.Wire;
 
@@ -26,7 +27,7 @@ public sealed class LargeDeletionTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true }, "a", "b", "c");
-        _cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
+        _cluster.Network.Status = MemoryNetwork.NetcdStatus;
         _leader = await _cluster.LeaderAsync();
         await _cluster.TickUntilDoneAsync(Task.WhenAll(GrantAsync(LargeLease), GrantAsync(OtherLease)));
         await _cluster.SettleAsync();

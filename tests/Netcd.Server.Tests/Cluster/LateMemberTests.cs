@@ -1,19 +1,18 @@
 using System.Text;
-using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
+using Netcd.Server.Logging;
 using Netcd.Server.Proposals;
 using Netcd.TestKit.Logging;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
 
-/// <summary>A new cluster of three whose third member starts late. Its status makes it stand in for an older netcd.</summary>
+/// <summary>A new cluster of three whose third member starts late. Its status makes it stand in for another program.</summary>
 public sealed class LateMemberTests : IAsyncLifetime, IDisposable
 {
-    private const string Current = """{"v3Revision":1,"v3AuthEnabled":false,"wayBackClosed":false}""";
-    private const string WithoutUsers = """{"v3Revision":1}""";
-    private const string WithoutV3 = "{}";
-    private const string SkippingV3 = """{"wayBackClosed":false}""";
+    private const string Current = """{"v3Revision":1,"historyId":"0-0"}""";
+    private const string SkippingV3 = """{"historyId":"0-0"}""";
+    private const string Netcd050 = """{"v3Revision":1,"v3AuthEnabled":false,"wayBackClosed":false,"sendsRepairs":true}""";
     private const int TicksToCatchUp = 30;
 
     private readonly RecordingLog _log = new();
@@ -74,67 +73,60 @@ public sealed class LateMemberTests : IAsyncLifetime, IDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(60)] // It needs a snapshot.
-    public async Task A_netcd_without_v3_gets_no_key_until_it_is_upgraded(int keys)
+    public async Task A_netcd_that_is_too_old_exchanges_nothing_until_it_is_upgraded(int keys)
     {
         await StartQuorumAsync();
         await PutAsync(keys);
+        var leader = await _cluster.LeaderAsync();
+        var late = await StartAsync("c", Netcd050);
+        await _cluster.TickAsync(count: 2);
         var sent = 0;
         _cluster.Network.ShouldDrop = message =>
         {
-            Interlocked.Add(ref sent, message.Type == MessageType.Snapshot ? 1 : message.Entries.Count(IsPut));
+            Interlocked.Add(ref sent, message.To == late.Id ? 1 : 0);
             return false;
         };
+        var term = leader.Progress.Term;
 
-        var late = await StartAsync("c", WithoutV3);
+        _cluster.Network.Deliver(new Message { Type = MessageType.Heartbeat, From = late.Id, To = leader.Id, Term = term + 5 });
+        await PutAsync(count: 1);
         await _cluster.TickAsync(TicksToCatchUp);
 
-        Assert.Equal((0, 1), (sent, late.V3.Store.CurrentRevision));
-        Assert.True(_log.Has($"member {late.Id} gets no further entries: the cluster has v3 data"));
-        await PutAsync(count: 1);
+        Assert.Equal((0, term), (sent, leader.Progress.Term));
+        Assert.True(late.V3.Store.CurrentRevision < keys + 2);
+        Assert.Equal(2, _log.Count($"member {late.Id} runs netcd 0.5.0 or older; upgrade all members to 0.9.0 first")); // Once at each.
+        Assert.True(leader.Guards.CountOf(Guard.MixedCluster) > 0);
 
         await _cluster.StopAsync("c");
         await _cluster.TickAsync(count: 2);
         var upgraded = await StartAsync("c", Current);
         await _cluster.TickUntilAsync(() => upgraded.V3.Store.CurrentRevision == keys + 2, "the keys");
-
-        static bool IsPut(Entry entry) =>
-            entry.Type == EntryType.Normal && EntryEnvelope.Decode(entry.Data).Kind == EntryKind.Put;
     }
 
-    [Theory]
-    [InlineData(WithoutUsers)]
-    [InlineData(SkippingV3)]
-    public async Task A_netcd_that_enforces_no_users_gets_keys_but_no_role(string status)
+    [Fact]
+    public async Task A_late_member_with_allow_v3_keys_gets_keys_but_no_role_until_it_starts_without()
     {
         await StartQuorumAsync();
         await PutAsync(count: 1);
-        var late = await StartAsync("c", status);
+        var late = await StartAsync("c", SkippingV3);
         await _cluster.TickUntilAsync(() => late.V3.Store.CurrentRevision == 2, "the key");
         await _cluster.StopAsync("c");
         await _cluster.StopAsync("a");
         await _cluster.StopAsync("b");
         await StartQuorumAsync();
 
-        // What the others remember of it decides. They keep no record of a member without v3 data.
-        var result = await AddRoleAsync();
-        late = await StartAsync("c", status);
-        await _cluster.TickAsync(TicksToCatchUp);
-
-        Assert.Equal(status == SkippingV3, result is ProposalResult.V3Applied);
-        Assert.Empty(late.V3.Store.Auth.Roles);
-    }
-
-    [Fact]
-    public async Task A_late_netcd_without_users_gets_no_role()
-    {
-        await StartQuorumAsync();
+        // The others keep no record of a member without v3 data.
         Assert.IsType<ProposalResult.V3Applied>(await AddRoleAsync());
-
-        var late = await StartAsync("c", WithoutUsers);
+        late = await StartAsync("c", SkippingV3);
         await _cluster.TickAsync(TicksToCatchUp);
 
         Assert.Empty(late.V3.Store.Auth.Roles);
         Assert.True(_log.Has($"member {late.Id} gets no further entries: the cluster has v3 users"));
+
+        await _cluster.StopAsync("c");
+        await _cluster.TickAsync(count: 2);
+        var restarted = await StartAsync("c", Current);
+        await _cluster.TickUntilAsync(() => restarted.V3.Store.Auth.Roles.Count == 1, "the role");
     }
 
     [Fact]
@@ -148,14 +140,15 @@ public sealed class LateMemberTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Older_netcds_that_the_quorum_needs_get_every_entry()
+    public async Task Members_without_v3_data_that_the_quorum_needs_get_every_entry()
     {
         await StartQuorumAsync();
         await PutAsync(count: 1);
+        Assert.IsType<ProposalResult.V3Applied>(await AddRoleAsync());
         await _cluster.StopAsync("b");
         await _cluster.TickAsync(count: 2);
-        await StartAsync("c", WithoutV3);
-        await StartAsync("b", WithoutV3);
+        await StartAsync("c", SkippingV3);
+        await StartAsync("b", SkippingV3);
         var leader = _cluster["a"].Id;
         _cluster.Network.ShouldDrop = message => message.Type is MessageType.Vote or MessageType.PreVote && message.From != leader;
         await _cluster.LeaderAsync();

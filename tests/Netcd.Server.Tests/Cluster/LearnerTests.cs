@@ -4,6 +4,7 @@ using Netcd.Raft.Roles;
 using Netcd.Server.Cluster;
 using Netcd.Server.Membership;
 using Netcd.Server.Options;
+using Netcd.TestKit.Network;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -333,16 +334,16 @@ public class LearnerTests
     }
 
     [Fact]
-    public async Task A_second_learner_is_refused_while_a_member_might_be_an_older_netcd()
+    public async Task A_second_learner_is_refused_while_a_member_is_down()
     {
         await using var cluster = await BootstrapWithStandbysAsync(learnersMax: 2, InitialMembers);
         AssertDone(await AddLearnerAsync(cluster, cluster["a"], "d"));
-        var older = cluster["c"].Id;
+        var down = cluster["c"].Id;
         await cluster.StopAsync("c");
 
         var refused = Assert.IsType<MembershipResult.Failed>(await AddLearnerAsync(cluster, cluster["a"], "e"));
 
-        Assert.StartsWith($"member {older} is down, or is netcd 0.1.0", refused.Explanation, StringComparison.Ordinal);
+        Assert.StartsWith($"member {down} is down, and may be an etcd member", refused.Explanation, StringComparison.Ordinal);
 
         await cluster.RestartAsync("c");
         await cluster.PublishedAsync();
@@ -460,7 +461,7 @@ public class LearnerTests
     {
         var cluster = await RunningCluster.BootstrapAsync(
             options => options with { AddsStandbyLearners = true, LearnersMax = learnersMax, ServesV3 = true }, names);
-        cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
+        cluster.Network.Status = MemoryNetwork.NetcdStatus;
         return cluster;
     }
 

@@ -8,6 +8,7 @@ using Netcd.Server.Proposals;
 using Netcd.Store.V2;
 using Netcd.TestKit.HandOver;
 using Netcd.TestKit.Logging;
+using Netcd.TestKit.Network;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -16,8 +17,6 @@ namespace Netcd.Server.Tests.Cluster;
 public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
 {
     private const int TicksUntilProbed = 105;
-    private static readonly byte[] NetcdStatus = """{"v3Revision":1,"v3AuthEnabled":false,"wayBackClosed":false}"""u8.ToArray();
-    private static readonly byte[] OlderNetcdStatus = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
 
     private readonly RecordingLog _log = new();
     private readonly ConcurrentDictionary<string, string> _etcds = new(); // The releases, by peer URL.
@@ -133,18 +132,15 @@ public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
         await VerifyFilesAsync(minor: 7);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task The_first_v2_write_renumbers_the_store_unless_an_older_netcd_would_not_follow(bool hasOlder)
+    [Fact]
+    public async Task The_first_v2_write_renumbers_the_store()
     {
-        await BootstrapAsync("3.6", hasOlder ? OlderNetcdStatus : NetcdStatus);
+        await BootstrapAsync("3.6");
         var before = _cluster["a"].V2Store.CurrentIndex;
 
         var written = await _cluster.PutAsync(_cluster["a"], "/k", "v");
 
-        Assert.Equal(hasOlder, written.Index == before + 2);
-        Assert.True(written.Index > before);
+        Assert.True(written.Index > before + 2);
         await _cluster.TickUntilAsync(() => _cluster.Members.All(member => member.V2Store.CurrentIndex == written.Index), "equal indexes");
     }
 
@@ -271,12 +267,12 @@ public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
         Assert.False(Assert.IsType<MembershipResult.Done>(added).Member.IsLearner);
     }
 
-    private async Task BootstrapAsync(string version, byte[]? status = null)
+    private async Task BootstrapAsync(string version)
     {
         _cluster = await RunningCluster.BootstrapAsync(
             options => _cluster is not null ? options : options with { RequestedVersion = Version.Parse(version) },
             "a", "b", "c");
-        (_cluster.Loggers, _cluster.Network.Status, _cluster.Network.IsEtcd) = (_log, status ?? NetcdStatus, _etcds.ContainsKey);
+        (_cluster.Loggers, _cluster.Network.Status, _cluster.Network.IsEtcd) = (_log, MemoryNetwork.NetcdStatus, _etcds.ContainsKey);
         await _cluster.TickAsync(TicksUntilProbed);
         await _cluster.TickUntilAsync(() => _cluster.Members.All(member => member.Cluster.Version == $"{version}.0"), "the version");
     }

@@ -3,6 +3,7 @@ using Netcd.Server.Cluster;
 using Netcd.Server.Options;
 using Netcd.TestKit.HandOver;
 using Netcd.TestKit.Logging;
+using Netcd.TestKit.Network;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -127,7 +128,7 @@ public sealed class PackagedVersionTests : IAsyncLifetime, IDisposable
         _cluster = await RunningCluster.BootstrapAsync(
             options => _cluster is not null ? options : options with { StandsFor = ReleaseOf(minor) }, names);
         (_cluster.Loggers, _cluster.Network.IsEtcd) = (_log, _etcds.Contains);
-        _cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false,"wayBackClosed":false}"""u8.ToArray();
+        _cluster.Network.Status = MemoryNetwork.NetcdStatus;
         await WaitForAsync(minor ?? 4);
     }
 

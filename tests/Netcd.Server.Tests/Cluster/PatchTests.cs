@@ -204,7 +204,7 @@ public sealed class PatchTests
     {
         await using var cluster = await FillAndStopAsync(keysOfC: 2);
         var behind = await cluster.RestartAsync("c");
-        cluster.Network.Status = Encoding.UTF8.GetBytes($$"""{"sendsRepairs":true,"commitIndex":{{behind.Progress.CommitIndex}}}""");
+        cluster.Network.Status = Encoding.UTF8.GetBytes($$"""{"historyId":"0-0","commitIndex":{{behind.Progress.CommitIndex}}}""");
         SingleMember.Flip(cluster.DiskOf("a"), SegmentOf(cluster.DiskOf("a")), TextOf(5));
         SingleMember.Flip(cluster.DiskOf("b"), SegmentOf(cluster.DiskOf("b")), TextOf(15));
 

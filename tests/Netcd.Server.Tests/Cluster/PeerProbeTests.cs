@@ -1,5 +1,6 @@
 using Netcd.Server.Options;
 using Netcd.Server.Proposals;
+using Netcd.TestKit.Network;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -47,13 +48,13 @@ public sealed class PeerProbeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_is_rejected_when_a_member_comes_back_as_an_older_netcd()
+    public async Task It_is_rejected_when_a_member_comes_back_without_v3_data()
     {
         var leader = await _cluster.LeaderAsync();
         var name = _cluster["a"] == leader ? "b" : "a";
         await _cluster.StopAsync(name);
         await _cluster.TickAsync(count: 2);
-        _cluster.Network.Status = "{}"u8.ToArray();
+        _cluster.Network.Status = MemoryNetwork.StatusWithoutV3;
         var other = await _cluster.RestartAsync(name);
 
         var rejected = Assert.IsType<ProposalResult.Failed>(await _cluster.TickUntilDoneAsync(PutAsync(leader)));

@@ -89,7 +89,7 @@ public sealed class PeerSettingsTests : IDisposable
     private static Task PollPeersAsync(RunningCluster cluster, Func<bool> isDone) => cluster.TickUntilAsync(isDone, "the next comparison");
 
     private static byte[] StatusOf(IReadOnlyDictionary<string, string> settings) =>
-        JsonSerializer.SerializeToUtf8Bytes(new { v3Revision = 1, v3AuthEnabled = false, settings });
+        JsonSerializer.SerializeToUtf8Bytes(new { v3Revision = 1, historyId = "0-0", settings });
 
     /// <summary>Starts two members with the default settings and a limits file. Each reports other values to its peer.</summary>
     private async Task<RunningCluster> StartAsync(params (string Flag, string Value)[] reported)

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Disk;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
-using Netcd.Mvcc.Netcd010;
+using Netcd.Mvcc.OldData;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Compatibility.Applying;
@@ -73,8 +73,7 @@ public sealed class PortableEntryTests
     }
 
     [Theory]
-    [InlineData("""{"v3Revision":1,"v3AuthEnabled":false}""", false)] // netcd 0.5.0
-    [InlineData("""{"v3Revision":1,"v3AuthEnabled":false,"goSortFrom":0}""", false)] // netcd 0.6.0
+    [InlineData("""{"v3Revision":1,"historyId":"0-0"}""", false)] // netcd
     [InlineData("", true)] // etcd
     public async Task A_grant_names_the_order_of_Go_only_in_a_mixed_cluster(string status, bool sortsLikeGo)
     {

@@ -11,6 +11,7 @@ using Netcd.Server.Scheduling;
 using Netcd.Server.Tests.Repair;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Logging;
+using Netcd.TestKit.Network;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -183,15 +184,13 @@ public sealed class RepairTests
         Assert.Equal(1, cluster["a"].Repair.RecentCount);
     }
 
-    [Theory]
-    [InlineData("")] // An etcd has no status.
-    [InlineData("""{"v3Revision":1,"v3AuthEnabled":false,"wayBackClosed":false}""")]
-    public async Task Among_peers_that_send_nothing_on_request_a_member_gives_up_its_log(string status)
+    [Fact]
+    public async Task Among_peers_that_send_nothing_on_request_a_member_gives_up_its_log()
     {
         await using var cluster = await BootstrapAsync(static options => options);
         await PutMoreAsync(cluster);
         await cluster.StopAsync("a");
-        cluster.Network.Status = Encoding.UTF8.GetBytes(status);
+        cluster.Network.Status = []; // An etcd has no status.
         WithholdPieces(cluster);
         Flip(cluster.DiskOf("a"), NewestSegment(cluster.DiskOf("a")));
         var log = new RecordingLog();
@@ -462,7 +461,7 @@ public sealed class RepairTests
         var cluster = await RunningCluster.BootstrapAsync(
             options => isNew ? adapt(options with { ServesV3 = true, Repairs = true }) : options, "a", "b", "c");
         isNew = false;
-        cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false,"sendsRepairs":true}"""u8.ToArray();
+        cluster.Network.Status = MemoryNetwork.NetcdStatus;
         await V3ReplicationTests.PutAsync(cluster, await cluster.LeaderAsync(), "k", Value);
         await cluster.TickUntilAsync(() => cluster.Members.All(static member => V3ReplicationTests.Read(member, "k") == Value), "the key");
         return cluster;

@@ -11,6 +11,7 @@ using Netcd.Server.Startup;
 using Netcd.Server.State;
 using Netcd.Server.Tests.Repair;
 using Netcd.TestKit.Files;
+using Netcd.TestKit.Network;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -76,7 +77,7 @@ public sealed class RestoredLogTests
     private static async Task<RunningCluster> RestoreAsync(params string[] names)
     {
         var cluster = RunningCluster.Create(options => Adapt(options));
-        cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false,"sendsRepairs":true}"""u8.ToArray();
+        cluster.Network.Status = MemoryNetwork.NetcdStatus;
         foreach (var name in names)
         {
             var options = new MemberOptions { Name = name, DataDirectory = "/data", AdvertisePeerUrls = [RunningCluster.UrlOf(name)] };

@@ -173,7 +173,7 @@ public sealed class StartRepairTests
         SingleMember.Flip(cluster.DiskOf("a"), SegmentOf(cluster.DiskOf("a")), "three value");
         var commit = (await cluster.RestartAsync("c")).Progress.AppliedIndex;
         cluster.Network.StatusAt[RunningCluster.UrlOf("c")] =
-            Encoding.UTF8.GetBytes($$"""{"v3Revision":1,"v3AuthEnabled":false,"sendsRepairs":true,"commitIndex":{{commit}}}""");
+            Encoding.UTF8.GetBytes($$"""{"v3Revision":1,"historyId":"0-0","commitIndex":{{commit}}}""");
 
         await AssertRefusedAsync(cluster, "a", "too far behind. Start the others, even damaged ones. Then start this one again.");
 
@@ -382,7 +382,7 @@ public sealed class StartRepairTests
     private static string ValueOf(string key) => $"{key} value".PadRight(100);
 
     private static byte[] StatusOf(bool isDamaged) => Encoding.UTF8.GetBytes(
-        """{"v3Revision":1,"v3AuthEnabled":false,"sendsRepairs":true"""
+        """{"historyId":"0-0","v3Revision":1"""
         + (isDamaged ? ",\"stateDamaged\":true}" : "}"));
 
     private static async Task<RunningCluster> BootstrapAsync(params string[] names)

@@ -200,7 +200,7 @@ public sealed class StateComparisonTests : IAsyncLifetime, IDisposable
     private byte[]? ReadStatus(string url) =>
         _cluster.Members.FirstOrDefault(member => RunningCluster.UrlOf(member.Statistics.Self.Name) == url) is { } asked
             ? Encoding.UTF8.GetBytes($$"""
-                {"answeredBy":"{{asked.Id}}","v3Revision":1,"v3AuthEnabled":false,"wayBackClosed":false,
+                {"answeredBy":"{{asked.Id}}","v3Revision":1,"historyId":"0-0",
                 "stateSamples":"{{StateSample.Format(asked.V3.Sampler.Read())}}"}
                 """)
             : null;

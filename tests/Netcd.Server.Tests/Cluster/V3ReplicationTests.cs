@@ -6,6 +6,7 @@ using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Logging;
+using Netcd.TestKit.Network;
 using Netcd.Transport;
 using Netcd.Wire;
 
@@ -200,7 +201,7 @@ public sealed class V3ReplicationTests
     {
         var cluster = await RunningCluster.BootstrapAsync(
             options => options with { ServesV3 = true, CompactionRule = rule, SnapshotCount = 20, SnapshotCatchUpEntries = 10 }, names);
-        cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
+        cluster.Network.Status = MemoryNetwork.NetcdStatus;
         return cluster;
     }
 

@@ -6,6 +6,7 @@ using Netcd.Server.Options;
 using Netcd.Server.Proposals;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Logging;
+using Netcd.TestKit.Network;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Cluster;
@@ -15,8 +16,6 @@ public sealed class V3UserReplicationTests
 {
     private const int TicksUntilProbed = 105;
     private const int RoleCount = 60;
-
-    private static readonly byte[] OlderStatus = """{"v3Revision":1}"""u8.ToArray();
 
     [Fact]
     public async Task A_member_far_behind_gets_roles_and_tokens_with_a_snapshot_and_has_them_after_a_crash()
@@ -35,7 +34,7 @@ public sealed class V3UserReplicationTests
     }
 
     [Fact]
-    public async Task An_older_netcd_gets_no_snapshot_until_it_is_upgraded()
+    public async Task A_member_with_allow_v3_keys_gets_no_snapshot_until_it_starts_without()
     {
         await using var cluster = await V3ReplicationTests.BootstrapAsync(CompactionRule.KeepAll, "a", "b", "c");
         var log = new RecordingLog();
@@ -49,32 +48,37 @@ public sealed class V3UserReplicationTests
         var name = await LeaveFollowerBehindAsync(cluster);
         var currentStatus = cluster.Network.Status;
 
-        cluster.Network.Status = OlderStatus;
+        cluster.Network.Status = MemoryNetwork.StatusWithoutV3;
         await cluster.RestartAsync(name);
         await cluster.TickAsync(count: 30);
         Assert.Equal(0, cluster.Network.SnapshotCount);
-        Assert.True(log.Has("gets no snapshot: the cluster has v3 users, and it is a netcd that would not enforce them. Upgrade"), log.All);
+        Assert.True(log.Has("gets no snapshot: the cluster has v3 users, and it is a netcd that would not enforce them. Start"), log.All);
 
         await cluster.StopAsync(name);
         await cluster.TickAsync(count: 2);
         cluster.Network.Status = currentStatus;
-        var upgraded = await cluster.RestartAsync(name);
-        await cluster.TickUntilAsync(() => upgraded.V3.Store.Auth.Roles.Count == RoleCount, "the follower to catch up");
+        var restarted = await cluster.RestartAsync(name);
+        await cluster.TickUntilAsync(() => restarted.V3.Store.Auth.Roles.Count == RoleCount, "the follower to catch up");
     }
 
     [Fact]
-    public async Task Beside_an_older_netcd_keys_and_logins_are_proposed_but_no_user_or_role()
+    public async Task Beside_a_member_with_allow_v3_keys_keys_and_logins_are_proposed_but_no_user_or_role()
     {
         await using var cluster = await V3ReplicationTests.BootstrapAsync(CompactionRule.KeepAll, "a", "b", "c");
-        cluster.Network.Status = OlderStatus;
         var leader = await cluster.LeaderAsync();
+        await V3ReplicationTests.PutAsync(cluster, leader, "k", "v");
+        var name = cluster["a"] == leader ? "b" : "a";
+        await cluster.StopAsync(name);
+        await cluster.TickAsync(count: 2);
+        cluster.Network.StatusAt[RunningCluster.UrlOf(name)] = MemoryNetwork.StatusWithoutV3;
+        await cluster.RestartAsync(name);
         await V3ReplicationTests.PutAsync(cluster, leader, "k", "v");
 
         Assert.IsType<ProposalResult.V3Applied>(await ProposeAsync(cluster, leader, EntryKind.Authenticate, Login()));
         foreach (var kind in (EntryKind[])[EntryKind.UserAdd, EntryKind.RoleAdd])
         {
             var rejected = Assert.IsType<ProposalResult.Failed>(await ProposeAsync(cluster, leader, kind, Named("x")));
-            Assert.Contains("at commit b245ae1, which knows no v3 users", rejected.Cause, StringComparison.Ordinal);
+            Assert.Contains("keeps no v3 data, as with --allow-v3-keys", rejected.Cause, StringComparison.Ordinal);
         }
     }
 

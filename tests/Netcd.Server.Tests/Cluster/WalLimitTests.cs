@@ -1,4 +1,5 @@
 using Netcd.TestKit.Logging;
+using Netcd.TestKit.Network;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -22,7 +23,7 @@ public sealed class WalLimitTests
             MayExceedWalsMax = !isSet,
         });
         cluster.Loggers = log;
-        cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
+        cluster.Network.Status = MemoryNetwork.NetcdStatus;
         string[] names = ["a", "b", "c"];
         foreach (var name in names)
         {

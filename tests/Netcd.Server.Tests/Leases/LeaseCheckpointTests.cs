@@ -3,6 +3,7 @@ using Netcd.Server.Cluster;
 using Netcd.Server.Entries;
 using Netcd.Server.Options;
 using Netcd.Server.Tests.Cluster;
+using Netcd.TestKit.Network;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Leases;
@@ -79,7 +80,7 @@ public sealed class LeaseCheckpointTests
     private static async Task<RunningCluster> RunFiveMinutesAsync(Func<MemberOptions, MemberOptions> adapt, params string[] names)
     {
         var cluster = await RunningCluster.BootstrapAsync(options => adapt(options) with { ServesV3 = true }, names);
-        cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
+        cluster.Network.Status = MemoryNetwork.NetcdStatus;
         var leader = await cluster.LeaderAsync();
         await GrantAsync(cluster, leader, LongLease, Hour);
         cluster.Clock.Jump(TimeSpan.FromSeconds(100));

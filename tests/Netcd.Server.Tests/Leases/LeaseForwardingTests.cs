@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Collections.Concurrent;
-using Netcd.Server.Logging;
 using Netcd.Server.Tests.Cluster;
 using Netcd.Server.V3.Leases;
+using Netcd.TestKit.Network;
 using Netcd.TestKit.Processes;
 using Netcd.Wire;
 
@@ -23,7 +23,7 @@ public sealed class LeaseForwardingTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true }, "a", "b", "c");
-        _cluster.Network.Status = """{"v3Revision":1,"v3AuthEnabled":false}"""u8.ToArray();
+        _cluster.Network.Status = MemoryNetwork.NetcdStatus;
         _leader = await _cluster.LeaderAsync();
         _follower = _cluster.Members.First(member => member != _leader);
         await _cluster.TickUntilDoneAsync(Task.WhenAll(Enumerable.Range(1, Leases).Select(lease =>
@@ -121,23 +121,6 @@ public sealed class LeaseForwardingTests : IAsyncLifetime
         Assert.True(await _cluster.TickUntilDoneAsync(_leader.TransferLeadershipAsync(_follower.Id)));
 
         await AssertRenewedAsync(renewals);
-    }
-
-    [Fact]
-    public async Task The_report_of_a_handshake_backlog_from_netcd_050_is_served_and_stops_no_lease_time()
-    {
-        var report = new ArrayBufferWriter<byte>();
-        report.Write(LeaseMessages.WriteRenewRequest(new RenewRequest([0])).Span);
-        new ProtoWriter(report).Bool(field: 104, value: true);
-
-        var results = await _cluster.TickUntilDoneAsync(
-            _leader.V3.LeaseTimes.RenewLocalAsync(LeaseMessages.ReadRenewRequest(report.WrittenSpan), CancellationToken.None).AsTask());
-        var left = _leader.V3.LeaseClocks.MillisecondsLeft(1);
-        await _cluster.TickAsync(count: 10);
-
-        Assert.Same(LeaseTtl.NotFound, Assert.Single(results ?? []));
-        Assert.True(_leader.V3.LeaseClocks.MillisecondsLeft(1) < left);
-        Assert.Equal(0, _leader.Guards.CountOf(Guard.LeaseBacklog));
     }
 
     [Theory]

@@ -12,8 +12,7 @@ public sealed class RepairTableTests
 {
     private const NetcdPeerStatus? Etcd = null;
 
-    private static readonly NetcdPeerStatus Intact =
-        new(KeepsV3: true, KeepsUsers: true, EtcdRelease: null, KnowsRollback: true) { SendsRepairs = true, CommitIndex = 100 };
+    private static readonly NetcdPeerStatus Intact = new(KeepsV3: true, EtcdRelease: null, HasHistoryField: true) { CommitIndex = 100 };
 
     private static readonly NetcdPeerStatus Damaged = Intact with { IsStateDamaged = true };
     private static readonly RepairFindings Running = new() { IsRunning = true, NeedsState = true };

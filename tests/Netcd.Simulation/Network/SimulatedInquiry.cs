@@ -51,7 +51,7 @@ internal sealed class SimulatedInquiry(
             + $"\"backupIndex\":{member.BackupIndex},"
             + (member.IsStateDamaged ? "\"stateDamaged\":true," : "")
             + $"\"commitIndex\":{member.Progress.CommitIndex}," + $$"""
-            "sendsRepairs":true,"wayBackClosed":false,"v3AuthEnabled":false,"v3Revision":{{member.V3.Store.CurrentRevision}}}
+            "v3Revision":{{member.V3.Store.CurrentRevision}}}
             """));
 
     /// <summary>A host responds if its member runs, or waits for a repair.</summary>

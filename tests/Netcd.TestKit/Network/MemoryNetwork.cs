@@ -52,6 +52,12 @@ public sealed class MemoryNetwork(TimeProvider time) : IClusterInquiry
         set => Volatile.Write(ref _transform, value);
     }
 
+    /// <summary>The least that a netcd member reports if it keeps v3 data.</summary>
+    public static byte[] NetcdStatus => """{"v3Revision":1,"historyId":"0-0"}"""u8.ToArray();
+
+    /// <summary>The same with <c>--allow-v3-keys</c>.</summary>
+    public static byte[] StatusWithoutV3 => """{"historyId":"0-0"}"""u8.ToArray();
+
     /// <summary>The cluster status that every peer reports, as JSON. Empty, the default, as from an etcd; null for a timeout.</summary>
     public byte[]? Status { get; set; } = [];
 

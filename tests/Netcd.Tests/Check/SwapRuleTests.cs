@@ -21,7 +21,6 @@ public sealed class SwapRuleTests
     [InlineData("3.5 3.6 3.5", "3.5", 0, "start etcd 3.5 on the same directory")]
     [InlineData("3.6 3.7 3.7", "3.6", 0, "netcd follows them and the cluster rises to 3.7")]
     [InlineData("3.7 3.7 3.7", "3.7", 0, "start etcd 3.7 on the same directory")]
-    [InlineData("3.6 3.5 3.6", "3.6", 0, "so it is netcd 0.1.0")]
     [InlineData("3.7 3.8 3.7", "3.7", 1, "runs 3.8.0, which netcd does not support")]
     [InlineData("3.6", "3.6", 0, "The first v2 write closes that way")]
     [InlineData("- - -", "3.6", 3, "Go on only if it is stopped or runs 3.7 at most")]

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Netcd.Configuration;
 
 namespace Netcd.Tests.Configuration;
@@ -24,27 +23,19 @@ public sealed class BackupFlagsTests
     [InlineData("s3:/bucket")]
     [InlineData("~/backup")]
     [InlineData("file:///var/s3:/bucket")]
-    public void A_mistyped_url_stops_only_a_new_member(string url)
+    public void A_mistyped_url_stops_a_new_and_an_existing_member(string url) => Assert.All([false, true], memberExists =>
     {
-        var refused = Assert.IsType<CommandLine.Invalid>(Read(memberExists: false, "--backup-url", url));
-        var started = Assert.IsType<CommandLine.RunServer>(Read(memberExists: true, "--backup-url", url));
+        var refused = Assert.IsType<CommandLine.Invalid>(Read(memberExists, "--backup-url", url));
 
-        var error = Assert.Single(started.Notes, note => note.Level == LogLevel.Error);
-        Assert.StartsWith("--backup-url is invalid: it ", error.Text, StringComparison.Ordinal);
-        Assert.StartsWith(Assert.Single(refused.Problems), error.Text, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_proxy_starts_with_a_mistyped_url() =>
-        Assert.IsType<CommandLine.RunServer>(
-            Read(memberExists: false, "--proxy", "on", "--initial-cluster", "a=http://127.0.0.1:12380", "--backup-url", "s3:/bucket"));
+        Assert.StartsWith("--backup-url is invalid: it ", Assert.Single(refused.Problems), StringComparison.Ordinal);
+    });
 
     [Theory]
     [InlineData("gs://bucket", "7d")]
     [InlineData("s3://", "7d")]
     [InlineData("s3:/bucket ", "7d")]
-    [InlineData("s3:/bucket", "7")]
-    public void What_no_release_has_accepted_stops_an_existing_member_too(string url, string retention) =>
+    [InlineData("s3://bucket", "7")]
+    public void An_invalid_flag_stops_an_existing_member_too(string url, string retention) =>
         Assert.IsType<CommandLine.Invalid>(Read(memberExists: true, "--backup-url", url, "--backup-retention", retention));
 
     private static CommandLine Read(bool memberExists, params string[] arguments) =>

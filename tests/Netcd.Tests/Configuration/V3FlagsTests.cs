@@ -171,10 +171,15 @@ public sealed class V3FlagsTests
     [InlineData("--enable-v3=false --warning-apply-duration=1s --warning-unary-request-duration=2s", 1000, 2000)]
     [InlineData("--experimental-warning-apply-duration=0s --experimental-warning-unary-request-duration=0s", 0, 300)] // As in etcd.
     [InlineData("--warning-unary-request-duration=1ns", 100, 0)]
-    [InlineData("--warning-apply-duration=soon --warning-unary-request-duration=5x", 100, 300)]
     public void The_thresholds_for_slow_requests_hold_for_both_APIs(string flags, int applyMs, int unaryMs) => Assert.Equal(
         (TimeSpan.FromMilliseconds(applyMs), TimeSpan.FromMilliseconds(unaryMs)),
         (Member(flags).WarningApplyDuration, Member(flags).WarningUnaryDuration));
+
+    [Theory]
+    [InlineData("--warning-apply-duration=soon", "a time such as 100ms")]
+    [InlineData("--experimental-warning-unary-request-duration=5x", "a time such as 300ms")]
+    public void An_invalid_threshold_stops_the_start(string flag, string advice) =>
+        Assert.Contains(advice, Assert.Single(Assert.IsType<CommandLine.Invalid>(Read(flag)).Problems), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("--client-cert-auth", false)]

@@ -8,12 +8,11 @@ namespace Netcd.Tests.Hosting;
 
 public sealed class GuardTests
 {
-    /// <summary>The former guard <c>lease_backlog</c> has no row: only its metric label remains.</summary>
     [Fact]
     public void The_manual_has_a_row_for_each_guard_and_the_list_of_tests_too() => Assert.All(
         ["docs/guards.md", "tests/guards.md"],
         static page => Assert.Equal(
-            Enum.GetValues<Guard>().Where(static guard => guard != Guard.LeaseBacklog).Select(GuardCounters.NameOf),
+            Enum.GetValues<Guard>().Select(GuardCounters.NameOf),
             from line in File.ReadLines(ServerProgram.InRepository(page))
             where line.StartsWith("| `", StringComparison.Ordinal)
             select line.Split('`')[1]));

@@ -10,6 +10,7 @@ using Netcd.TestKit.Processes;
 using Netcd.TestKit.Time;
 using Netcd.Tests.Tls.Chains;
 using Netcd.Tls;
+using Org.BouncyCastle.Asn1.X509;
 
 namespace Netcd.Tests.Tls;
 
@@ -66,6 +67,7 @@ public sealed class TlsSessionTests : IDisposable
     {
         var ca = CertificateDraft.NewCa("ca", issuer: null);
         var own = new CertificateDraft("own") { Issuer = ca, Key = CertificateDraft.NewKey(algorithm, bits) };
+        own.Set(X509Extensions.SubjectAlternativeName, new GeneralNames(new GeneralName(GeneralName.DnsName, "own")));
         var (file, caFile) = (_tls.Child("own.pem"), _tls.Child("own-ca.pem"));
         await File.WriteAllTextAsync(file, own.Pem + own.KeyPem);
         await File.WriteAllTextAsync(caFile, ca.Pem);
@@ -74,7 +76,7 @@ public sealed class TlsSessionTests : IDisposable
         var files = new TlsFileReloader(settings, _clock, NullLogger.Instance);
         var dialing = new PeerTls(files, _clock).Begin("localhost").Options with
         {
-            Verifier = new CertificateVerifier(new TlsPolicy { MatchesCommonNameAsHost = true }, files.Current, _clock, ["own"]),
+            Verifier = new CertificateVerifier(new TlsPolicy(), files.Current, _clock, ["own"]),
         };
 
         using var http = new HttpClient(HttpClientTls.Apply(dialing, new SocketsHttpHandler { UseProxy = false }, isHttps: true));

@@ -179,9 +179,6 @@ internal sealed record MemberHealthMetrics
 
         var hasDiskFailed = Flag("netcd_server_disk_failed") == true;
         var isDiskFull = hasDiskFailed ? false : Flag("netcd_server_refuses_writes");
-
-        // Older netcd versions export these under names that etcd uses for v3 keys.
-        var used = isDiskFull is null ? null : Number("netcd_data_size_in_bytes") ?? Number("etcd_mvcc_db_total_size_in_bytes");
         return new MemberHealthMetrics
         {
             SyncSeconds = Number(
@@ -206,8 +203,8 @@ internal sealed record MemberHealthMetrics
             V2MemoryShare = Number("netcd_v2_memory_bytes") / Number("netcd_v2_memory_limit_bytes"),
             HasValidLimits = Flag("netcd_client_limits_file_valid"),
             IdleLimitRules = Number("netcd_client_limits_idle_rules"),
-            FreeBytes = Number("netcd_data_free_in_bytes") ?? (Number("etcd_server_quota_backend_bytes") - used),
-            UsedBytes = used,
+            FreeBytes = Number("netcd_data_free_in_bytes"),
+            UsedBytes = Number("netcd_data_size_in_bytes"),
             V3Bytes = Number("netcd_mvcc_size_in_bytes") ?? Number("etcd_mvcc_db_total_size_in_bytes"),
             IndexMemoryShare = Number("netcd_mvcc_index_memory_in_bytes") / Number("netcd_mvcc_index_memory_limit_in_bytes"),
             QuotaBytes = Number("etcd_server_quota_backend_bytes"),

@@ -91,6 +91,8 @@ internal static class ClusterStatusJson
         }
 
         json.Raw("]"u8);
+        json.Raw(",\"version\":"u8);
+        json.Text(status.Version);
         json.Raw(",\"historyId\":"u8);
         json.Text(status.History.ToString());
         json.Raw(status.HasRunBefore ? ",\"hasRunBefore\":true"u8 : default);

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using Netcd.Api.Netcd010;
 using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Server;
@@ -34,7 +33,7 @@ internal sealed class PeerHashEndpoint(Member member, ClusterIdHeader clusterId)
         {
             TextPage.Write(exchange, statusCode: 400, "error reading body"u8);
         }
-        else if (!member.V3.IsKept || JoinProbe.Matches(exchange, body.Bytes.Span))
+        else if (!member.V3.IsKept)
         {
             TextPage.NotFound(exchange);
         }

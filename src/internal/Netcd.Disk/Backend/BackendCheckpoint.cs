@@ -4,7 +4,7 @@ using System.Text;
 using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
-using Netcd.Disk.Netcd010;
+using Netcd.Disk.OldData;
 using Netcd.Disk.Snapshots;
 using Netcd.Wire.Buckets;
 

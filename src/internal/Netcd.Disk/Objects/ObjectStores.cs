@@ -8,7 +8,7 @@ public static class ObjectStores
     private const string S3Form = "give s3://bucket/prefix; the endpoint and the credentials come from the AWS_* variables";
     private const string AzureForm = "give azblob://container/prefix; the account and the credentials come from the AZURE_* variables";
 
-    /// <summary>The folder of manifests, which every backup of 0.2.0 has.</summary>
+    /// <summary>The folder of manifests, which every backup has.</summary>
     private const string ManifestFolder = "bases";
 
     private static readonly string[] Schemes =
@@ -40,7 +40,7 @@ public static class ObjectStores
         return FindTypo(path) is { } typo && !Directory.Exists(Path.Combine(path, ManifestFolder)) ? $"{typo}; {Forms}" : null;
     }
 
-    /// <summary>Whether a URL is a valid path that nobody means as one. netcd 0.2.0 started with those.</summary>
+    /// <summary>Whether a URL is a valid path that nobody means as one.</summary>
     public static bool IsMistyped(string url) =>
         !HasStrayCharacter(url) && BucketUrl.Parse(url) is null && IsPath(PathOf(url)) && FindTypo(PathOf(url)) is not null;
 

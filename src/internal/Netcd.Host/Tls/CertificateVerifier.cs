@@ -49,10 +49,9 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
             Refusal = $"tls: failed to verify client certificate: {Refusal}";
         }
 
-        var named = path.Certificates.Take(rules.ReportsIssuerNames ? int.MaxValue : 1);
         OnClient = new ClientCertificateResult(Refusal)
         {
-            CommonNames = [.. named.Select(static one => CertificateNames.CommonNameOf(one) ?? "")],
+            CommonNames = [.. path.Certificates.Select(static one => CertificateNames.CommonNameOf(one) ?? "")],
             Certificate = certificate,
         };
         if (path.Problem is not { } problem)
@@ -113,6 +112,6 @@ public sealed class CertificateVerifier(TlsPolicy rules, TlsMaterial material, T
         return revoked is null ? null : $"transport: certificate serial {revoked.SerialNumber.ToLowerInvariant()} revoked";
     }
 
-    private bool IsValidFor(CertificatePath path, string host) =>
-        CertificateNames.IsValidFor(path.Certificates, host, rules.MatchesCommonNameAsHost, besideAddresses: true);
+    private static bool IsValidFor(CertificatePath path, string host) =>
+        CertificateNames.IsValidFor(path.Certificates, host, allowsCommonName: false);
 }

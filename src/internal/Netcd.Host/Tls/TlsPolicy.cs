@@ -23,12 +23,6 @@ public sealed record TlsPolicy
     /// <summary>Whether a client's address must match a name in its certificate.</summary>
     public bool VerifiesClientAddress { get; init; }
 
-    /// <summary>Whether the common name stands for the host without SANs, and for a DNS name beside IP SANs. Go does neither.</summary>
-    public bool MatchesCommonNameAsHost { get; init; }
-
-    /// <summary>Whether the common names of a client certificate's issuers may identify a user, too, as in etcd.</summary>
-    public bool ReportsIssuerNames { get; init; } = true;
-
     /// <summary>The other side's certificate must have one of these common names; empty allows any.</summary>
     public IReadOnlyList<string> AllowedCommonNames { get; init; } = [];
 

@@ -4,7 +4,6 @@ using Netcd.Mvcc.Commands;
 using Netcd.Raft;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Applying;
-using Netcd.Server.Compatibility.Netcd010;
 using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Compatibility.Proposing;
 using Netcd.Server.Compatibility.Sending;
@@ -16,19 +15,21 @@ using Netcd.Wire;
 
 namespace Netcd.Server.Compatibility;
 
-/// <summary>Wires up what a member needs only in a cluster with an etcd or an older netcd. Thread-safe.</summary>
+/// <summary>Wires up what a member needs only in a cluster whose members run different programs. Thread-safe.</summary>
 internal sealed class MixedCluster
 {
     private readonly VersionChoice _versionChoice;
     private readonly AppliedState _state;
     private readonly V3Gate _v3Gate;
     private readonly V3EntryFilter _v3Filter;
+    private readonly OldPeerGate _oldPeers;
     private readonly ILogger _logger;
 
     public MixedCluster(
         ClusterMembership membership,
         AppliedState state,
         VersionChoice versionChoice,
+        OldPeerGate oldPeers,
         DataDirectory directory,
         RaftNode node,
         IPeerTransport transport,
@@ -38,7 +39,7 @@ internal sealed class MixedCluster
         ILogger logger,
         CancellationToken stopping)
     {
-        (_versionChoice, _state, _logger) = (versionChoice, state, logger);
+        (_versionChoice, _state, _oldPeers, _logger) = (versionChoice, state, oldPeers, logger);
         var writer = new MarkerWriter(postToDriver);
         Releases = new EtcdReleaseHistory(directory.EtcdReleases);
         if (Releases.Present is not null)
@@ -55,6 +56,7 @@ internal sealed class MixedCluster
         V2Gate = new V2Gate(membership, versionChoice, Releases, Etcds, Prober, state.V2Store);
         _v3Gate = new V3Gate(membership, state.V3Store, Prober);
         _v3Filter = new V3EntryFilter(Prober, state.V3Store, directory.KeepsV3Data, logger);
+        Prober.Observed += oldPeers.Observe;
         Prober.Observed += Etcds.Observe;
         Prober.Observed += _v3Filter.Observe;
     }
@@ -87,5 +89,5 @@ internal sealed class MixedCluster
     /// <param name="receiver">Learns of a withheld snapshot.</param>
     /// <param name="discardThrough">Discards the log up to an index. It must wait for the end of the current Ready.</param>
     public SendFilter CreateSendFilter(IPeerReceiver receiver, Action<ulong> discardThrough) =>
-        new(new V2EntryFilter(V2Gate, _versionChoice, Prober, _state.V2Store, discardThrough, _logger), _v3Filter, receiver);
+        new(new V2EntryFilter(V2Gate, _versionChoice, Prober, _state.V2Store, discardThrough, _logger), _v3Filter, _oldPeers, receiver);
 }

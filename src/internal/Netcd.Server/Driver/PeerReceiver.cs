@@ -2,7 +2,6 @@ using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Server.Cluster;
-using Netcd.Server.Compatibility.Netcd010;
 using Netcd.Server.Proposals;
 using Netcd.Server.Snapshots;
 using Netcd.Transport;
@@ -43,7 +42,7 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
             return true;
         }
 
-        return inbox.TryReceive(Canonical(message));
+        return inbox.TryReceive(message);
     }
 
     public Task ReceiveSnapshotAsync(
@@ -67,13 +66,7 @@ internal sealed class PeerReceiver(MemberId self, ClusterMembership membership, 
     public void ReportOwnRemoval() => inbox.Post(() => _driver?.StopAsRemoved());
 
     private Message RequireAdmitted(Message snapshot) =>
-        Admits(snapshot) ? snapshot : throw new IOException("the snapshot is of another history than this member");
-
-    private static Message Canonical(Message message) =>
-        message.Type is MessageType.Append or MessageType.Propose
-        && CanonicalEntries.Of(message.Entries, out _) is var entries && entries != message.Entries
-            ? message with { Entries = entries }
-            : message;
+        Admits(snapshot) ? snapshot : throw new IOException("this member refuses the sender's messages, and its log says why");
 
     /// <summary>Finds a snapshot message without its data, and an empty configuration change, which the log cannot store.</summary>
     private static bool IsMalformed(Message message) => message.Type == MessageType.Snapshot

@@ -17,9 +17,6 @@ public enum Guard
     DiskBacklog,
     BackgroundPacer,
     LeaseQuorum,
-
-    /// <summary>Never takes effect. Its series stay for the dashboards of 0.5.0.</summary>
-    LeaseBacklog,
     MembershipCheck,
     MixedCluster,
     AuthBypass,

@@ -53,7 +53,7 @@ public sealed class GuardCounters(TimeProvider time, ILogger logger)
 
     private static string ActionOf(Guard guard) => guard switch
     {
-        Guard.BusyPool or Guard.LeaseBacklog or Guard.Fairness or Guard.DiskBacklog or Guard.BackgroundPacer => "delay",
+        Guard.BusyPool or Guard.Fairness or Guard.DiskBacklog or Guard.BackgroundPacer => "delay",
         Guard.StalledClient or Guard.LeaseQuorum => "timeout",
         _ => "refuse",
     };

@@ -282,7 +282,7 @@ internal static partial class MemberLog
     public static partial void ForcingRestart(ILogger logger, MemberId member, ClusterId cluster, ulong commit);
 
     [LoggerMessage(EventId = 3083, Level = LogLevel.Warning,
-        Message = "this member now runs as a single-member cluster. Take --force-new-cluster away now: an etcd or an older netcd "
+        Message = "this member now runs as a single-member cluster. Take --force-new-cluster away now: an etcd member "
             + "would not know that it is left over")]
     public static partial void TakeFlagAway(ILogger logger);
 
@@ -596,7 +596,7 @@ internal static partial class MemberLog
     public static partial void MemoryShareReached(ILogger logger, long memoryMiB, long limitMiB, string remedy, string prefixes);
 
     [LoggerMessage(EventId = 3210, Level = LogLevel.Warning,
-        Message = "{File} holds v3 users or roles of an etcd, which netcd 0.1.0 up to commit b245ae1 has ignored. netcd keeps them, but "
+        Message = "{File} holds v3 users or roles of an etcd, which an early netcd release has ignored. netcd keeps them, but "
             + "does not enforce them. To protect v3 keys, create users and roles again, which replaces them, and enable v3 authentication")]
     public static partial void HasInactiveUsers(ILogger logger, string file);
 
@@ -677,9 +677,14 @@ internal static partial class MemberLog
     public static partial void EtcdExcluded(ILogger logger, MemberId member, Version release, string advice);
 
     [LoggerMessage(EventId = 3670, Level = LogLevel.Error,
-        Message = "member {Member} gets no further entries: the cluster has v3 {Content}, at which that netcd would stop. "
-            + "Upgrade it and start it without --allow-v3-keys, or remove it")]
-    public static partial void EntriesWithheld(ILogger logger, MemberId member, string content);
+        Message = "member {Member} gets no further entries: the cluster has v3 users, at which that netcd would stop. "
+            + "Start it without --allow-v3-keys, or remove it")]
+    public static partial void EntriesWithheld(ILogger logger, MemberId member);
+
+    [LoggerMessage(EventId = 3671, Level = LogLevel.Error,
+        Message = "member {Member} runs netcd 0.5.0 or older; upgrade all members to 0.9.0 first. It could apply entries differently, so "
+            + "this member exchanges no messages with it")]
+    public static partial void PeerIsTooOld(ILogger logger, MemberId member);
 
     [LoggerMessage(EventId = 3603, Level = LogLevel.Information, Message = "a downgrade of the cluster to {Target} is enabled")]
     public static partial void DowngradeEnabled(ILogger logger, string target);
@@ -898,6 +903,6 @@ internal static partial class MemberLog
 
     [LoggerMessage(EventId = 3211, Level = LogLevel.Error,
         Message = "member {Member} gets no snapshot: the cluster has v3 users, and it is a netcd that would not enforce them. "
-            + "Upgrade it and start it without --allow-v3-keys, or remove it")]
+            + "Start it without --allow-v3-keys, or remove it")]
     public static partial void SnapshotWithheld(ILogger logger, MemberId member);
 }

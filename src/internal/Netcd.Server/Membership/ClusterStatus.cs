@@ -51,6 +51,9 @@ public sealed record ClusterStatus
     /// <summary>The end of the reporting member's log; null while a repair may have set a part of it aside.</summary>
     public EntryId? LastEntry { get; init; }
 
+    /// <summary>The reporting member's netcd release.</summary>
+    public string Version { get; init; } = "";
+
     /// <summary>That of the reporting member.</summary>
     public HistoryId History { get; init; }
 

@@ -6,7 +6,7 @@ namespace Netcd.Server.Membership;
 /// <summary>Decides whether the cluster may have another learner (<c>--max-learners</c>). Thread-safe.</summary>
 internal sealed class LearnerLimit(int learnersMax, ClusterMembership membership, PeerHashes peers, EtcdLearnerCheck etcds)
 {
-    /// <summary>A revision with an empty hash. etcd and this netcd respond to it, and 0.1.0 up to commit b245ae1 does not.</summary>
+    /// <summary>A revision with an empty hash, which costs a member nothing.</summary>
     private const long ProbeRevision = -1;
 
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
@@ -45,16 +45,12 @@ internal sealed class LearnerLimit(int learnersMax, ClusterMembership membership
         var responses = await peers.FetchAllAsync(ProbeRevision, ProbeTimeout, cancellationToken);
         return view.Members.Values.FirstOrDefault(other => other.Id != membership.Id && other.IsStarted && !responses.ContainsKey(other.Id))
             is { } silent
-            ? TooMany($"member {silent.Id} is down, or is netcd 0.1.0 up to commit b245ae1, which allows only one learner; "
-                + "start, upgrade or remove it")
+            ? TooMany($"member {silent.Id} is down, and may be an etcd member that allows only one learner; start or remove it")
             : null;
     }
 
     /// <summary>Returns the limit that the entry of a validated addition names; null before version 3.6, where it is one.</summary>
-    public async ValueTask<int?> FindEntryLimitAsync(ClusterView view, CancellationToken cancellationToken) =>
-        !view.Features.HasLearnerLimit ? null
-        : await etcds.HasOlderNetcdAsync(view, cancellationToken) ? 1
-        : Math.Max(learnersMax, view.LearnerCount + 1);
+    public int? FindEntryLimit(ClusterView view) => view.Features.HasLearnerLimit ? Math.Max(learnersMax, view.LearnerCount + 1) : null;
 
     private static MembershipResult.Failed TooMany(string explanation) =>
         new(MembershipFailure.TooManyLearners) { Explanation = explanation };

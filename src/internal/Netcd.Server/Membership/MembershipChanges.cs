@@ -86,7 +86,7 @@ internal sealed class MembershipChanges(
         }
 
         // Up to 3.5, a second member with the learner flag is rejected. A further learner then gets its flag from the promoter.
-        var limit = isLearner ? await learners.FindEntryLimitAsync(view, cancellationToken) : null;
+        var limit = isLearner ? learners.FindEntryLimit(view) : null;
         var member = new MemberRecord
         {
             Id = NewId(view, peerUrls, isMarked: isLearner && !isStandby),

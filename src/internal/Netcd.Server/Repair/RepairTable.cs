@@ -89,7 +89,7 @@ internal static class RepairTable
         var running = found.Peers?.Survey.Peers ?? [];
         var foreign = running.Where(peer => peer.Status?.History.ConflictsWith(found.History) == true).ToList();
         var sources = running.Except(foreign).Where(peer => found.IsBegun || peer.Status is not { IsStateDamaged: true }).ToList();
-        var senders = sources.FindAll(peer => found.LogStart is not null && peer.Status is { SendsRepairs: true });
+        var senders = sources.FindAll(peer => found.LogStart is not null && peer.Status is not null);
         var waitOrRefuse = found.IsOverdue ? RepairStep.Refuse : RepairStep.Wait;
         var silent = string.Join(", ", found.Silent);
         return found switch

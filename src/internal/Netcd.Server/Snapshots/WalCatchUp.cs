@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Raft;
 using Netcd.Raft.Log;
-using Netcd.Server.Compatibility.Netcd010;
+using Netcd.Server.Compatibility.OldData;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 using Netcd.Server.Options;

@@ -4,7 +4,7 @@ using Netcd.Disk.Repair;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Cluster;
-using Netcd.Server.Compatibility.Netcd010;
+using Netcd.Server.Compatibility.OldData;
 using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Lifecycle;
@@ -297,7 +297,6 @@ internal sealed class StartupStateLoader(
     {
         directory.Startup.WasForced = options.ForceNewCluster || options.ForcesOnce;
         directory.Markers.WasForcedDespiteQuorum = options is { Forcing: Forcing.DespiteQuorum, ForcesOnce: false };
-        directory.Markers.ClearLostQuorum();
     }
 
     /// <summary>Asks the peers for their versions, if one may be etcd 3.5 or later.</summary>

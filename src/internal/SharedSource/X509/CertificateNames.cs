@@ -32,15 +32,9 @@ internal static class CertificateNames
     /// <param name="path">The path.</param>
     /// <param name="host">The host.</param>
     /// <param name="allowsCommonName">Whether the common name stands in if there are no SANs. The CAs' constraints then bind it.</param>
-    /// <param name="besideAddresses">Whether it also stands in for a DNS name if all SANs are IP addresses.</param>
-    public static bool IsValidFor(X509Certificate2[] path, string host, bool allowsCommonName, bool besideAddresses = false)
+    public static bool IsValidFor(X509Certificate2[] path, string host, bool allowsCommonName)
     {
         var names = GeneralName.ListOf(path[0]);
-        if (besideAddresses && !IPAddress.TryParse(host, out _))
-        {
-            names = names.FindAll(static name => name.Kind != GeneralName.Ip);
-        }
-
         if (names.Count > 0 || !allowsCommonName || CommonNameOf(path[0]) is not { } text)
         {
             return names.Exists(name => Matches(name, host));

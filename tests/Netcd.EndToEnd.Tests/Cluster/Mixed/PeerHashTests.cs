@@ -45,17 +45,6 @@ public sealed class PeerHashTests
         await AssertSameAsync(both, "POST", "/downgrade/enabled", "");
     }
 
-    [Fact]
-    public async Task The_join_probe_of_an_older_netcd_finds_no_etcd()
-    {
-        await using var netcd = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(TestServers.Netcd, members: 1));
-
-        var probe = await QueryAsync(
-            netcd.Members[0], "GET", "/members/hashkv", """{"revision":0}""", ("Content-Type", "text/plain; charset=utf-8"));
-
-        Assert.Equal(404, probe.Status);
-    }
-
     /// <summary>The etcd that is asked rejects a transaction with a future range, while the other members apply its put.</summary>
     [Fact]
     public async Task A_real_drift_is_reported_unasked_and_an_etcd_leader_raises_the_alarm_only_then()

@@ -85,7 +85,7 @@ export async function readMember({ id, clientURLs }) {
     : await readSummary(id) ?? readDirectly(clientURLs);
 }
 
-/** Asks through the member that serves this page. An etcd and a netcd up to 0.4.0 have no summary. */
+/** Asks through the member that serves this page. An etcd member has no summary. */
 async function readSummary(id) {
   const text = await open('GET', `netcd/summary?member=${id}`).then((response) => response.text()).catch(() => '');
   const [, time] = text.match(/^time_ms (\d+)$/m) ?? [];
@@ -120,22 +120,19 @@ function goDurationMs(text) {
   return [...text.matchAll(/([\d.]+)(h|ms|m|s|µs|us|ns)/g)].reduce((sum, [, value, unit]) => sum + Number(value) * units[unit], 0);
 }
 
-/** A few figures of the metrics. Older netcds have those of the disk under names that in etcd are about v3 keys. */
+/** A few figures of the metrics. */
 function figuresOf(text) {
   const value = (name) => {
     const found = text.match(new RegExp(`^${name} (\\S+)$`, 'm'));
     return found ? Number(found[1]) : null;
   };
-  const isNetcd = value('netcd_server_refuses_writes') !== null;
-  const used = isNetcd ? value('netcd_data_size_in_bytes') ?? value('etcd_mvcc_db_total_size_in_bytes') : null;
-  const quota = isNetcd ? value('etcd_server_quota_backend_bytes') : null;
   const syncs = value('etcd_disk_wal_fsync_duration_seconds_count');
   const [, commit, netcdVersion] = text.match(/^netcd_build_info\{commit="([^"]*)",version="([^"]*)"\}/m) ?? [];
   return {
     netcdVersion,
     commit,
-    usedBytes: used,
-    freeBytes: value('netcd_data_free_in_bytes') ?? (quota === null ? null : quota - used),
+    usedBytes: value('netcd_data_size_in_bytes'),
+    freeBytes: value('netcd_data_free_in_bytes'),
     refusesWrites: value('netcd_server_refuses_writes') === 1,
     hasDiskFailed: value('netcd_server_disk_failed') === 1,
     backupLagSeconds: value('netcd_backup_lag_seconds'),

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Netcd.Disk.Backend.Bolt;
-using Netcd.Disk.Netcd010;
+using Netcd.Disk.OldData;
 
 namespace Netcd.Disk.Backend.Schema;
 

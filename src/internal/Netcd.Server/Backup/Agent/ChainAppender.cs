@@ -131,7 +131,6 @@ internal sealed class ChainAppender : IAsyncDisposable
         if (!_isClaimed)
         {
             _agent.Archive.Create(_writer.Claim);
-            VersionMarker.Create(_agent.Archive, Chain.Name.History);
             _isClaimed = true;
         }
 

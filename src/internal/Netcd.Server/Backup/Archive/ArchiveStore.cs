@@ -84,14 +84,10 @@ public sealed class ArchiveStore : IDisposable
     }
 
     /// <summary>Opens a member's store, without the old keys. It then continues no chain of theirs, so each chain has one key.</summary>
-    /// <remarks>A mistyped URL fails each upload, and not the start.</remarks>
     internal static ArchiveStore OpenForWriting(ArchiveOptions options, TimeProvider clock)
     {
         var seal = ReadSeal(options).WithoutOldKeys();
-        var objects = ObjectStores.IsMistyped(options.Url) && FindUrlProblem(options) is { } problem
-            ? new RefusingObjectStore(problem)
-            : OpenObjects(options);
-        return new ArchiveStore(objects, seal, clock);
+        return new ArchiveStore(OpenObjects(options), seal, clock);
     }
 
     internal IReadOnlyList<BaseName> ListAllBases() =>
@@ -254,11 +250,9 @@ public sealed class ArchiveStore : IDisposable
     private static ObjectSeal ReadSeal(ArchiveOptions options) =>
         new(options.KeyFile.Length > 0 ? ObjectSeal.ReadKeys(options.KeyFile) : []);
 
-    private static IObjectStore OpenObjects(ArchiveOptions options) =>
-        FindUrlProblem(options) is { } problem ? throw new IOException(problem) : ObjectStores.Open(options.Url, options.OpenBucket);
-
-    private static string? FindUrlProblem(ArchiveOptions options) =>
-        ObjectStores.FindProblem(options.Url) is { } problem ? $"--backup-url is invalid: {problem}" : null;
+    private static IObjectStore OpenObjects(ArchiveOptions options) => ObjectStores.FindProblem(options.Url) is { } problem
+        ? throw new IOException($"--backup-url is invalid: {problem}")
+        : ObjectStores.Open(options.Url, options.OpenBucket);
 
     private static T Decode<T>(string name, byte[] content, Func<BinaryReader, T> read)
     {

@@ -55,13 +55,6 @@ internal sealed class ObjectSeal(params byte[][] keys)
         }
     }
 
-    /// <summary>Returns an object that has only a version of the envelope. Its bytes are the same for every writer.</summary>
-    public static byte[] SealVersion(string name, byte version)
-    {
-        byte[] header = [.. Magic, version, .. new byte[HeaderBytes - Magic.Length - 1]];
-        return [.. header, .. ChecksumOf(name, header)];
-    }
-
     /// <summary>Returns the size of an object's content, as its unchecked header gives it.</summary>
     public static int ReadContentBytes(byte[] stored) => stored.Length < HeaderBytes
         ? 0

@@ -36,7 +36,6 @@ internal sealed class ClaimJudge(
             return null;
         }
 
-        await threads.Run(() => VersionMarker.Create(archive, claim.History));
         var writer = new ChainWriter(archive, store, chain, claim);
         if (timeline.IsConfirmed || !HasPredecessor(claim, claims))
         {

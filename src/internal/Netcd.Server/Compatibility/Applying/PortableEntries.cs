@@ -1,7 +1,7 @@
 using Netcd.Disk;
 using Netcd.Mvcc.Commands;
 using Netcd.Raft.Log;
-using Netcd.Server.Compatibility.Netcd010;
+using Netcd.Server.Compatibility.OldData;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Entries;
 using Netcd.Wire;

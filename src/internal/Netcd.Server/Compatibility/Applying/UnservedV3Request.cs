@@ -17,7 +17,7 @@ public static class UnservedV3Request
 
     /// <summary>Why a member with the inactive users of an etcd stops at <see cref="CreatesUsers"/>, and what to do.</summary>
     public const string InactiveUsersError =
-        $"it writes {Users} by a request of the v3 API, and db holds those of an etcd, which netcd 0.1.0 up to commit b245ae1 has "
+        $"it writes {Users} by a request of the v3 API, and db holds those of an etcd, which an early netcd release has "
         + "ignored; run etcd once on this directory and then netcd again or, if nobody needs v3 keys here, start with --allow-v3-keys";
 
     private const string Key = "a key";

@@ -141,17 +141,13 @@ public sealed class VersionCheck(IReadOnlyList<ProbedMember> members, Version? s
                 + $"(remove the flag to keep the way back to {from})");
     }
 
-    private CheckFinding Describe(ProbedMember member, string name) => member switch
+    private static CheckFinding Describe(ProbedMember member, string name) => member switch
     {
         { IsRunning: false, IsSelf: true } => CheckFinding.Ok($"{name} does not respond, so it seems stopped ({member.Failure})"),
         { IsRunning: false } => CheckFinding.Unknown(
             $"{name} does not respond, so its version is unknown ({member.Failure}). Go on only if it is stopped or runs "
             + $"{Newest.ToString(2)} at most"),
         _ when MinorOf(member) > Newest => CheckFinding.Stop($"{name} runs {member.ServerVersion}, which netcd does not support"),
-
-        // No etcd runs in a cluster above its own version.
-        _ when LacksV2 && DowngradeTarget is null && MinorOf(member) < _cluster => CheckFinding.Warning(
-            $"{name} reports version {member.ServerVersion}, so it is netcd 0.1.0, whose entries can stop an etcd (upgrade it first)"),
         _ => CheckFinding.Ok($"{name} reports version {member.ServerVersion}"),
     };
 

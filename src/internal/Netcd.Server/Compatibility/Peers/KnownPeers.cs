@@ -9,14 +9,14 @@ namespace Netcd.Server.Compatibility.Peers;
 /// <param name="Others">The other members.</param>
 internal sealed record KnownPeers(ClusterView Cluster, MemberId Self, IReadOnlyList<KnownPeer> Others)
 {
-    /// <summary>Whether every peer was a netcd later than 0.1.0 when it was last probed.</summary>
-    /// <remarks>From cluster version 3.6 on, a peer that was not seen is one too, or gets no v2 entry: 0.1.0 does not run there.</remarks>
-    public bool AreAllCurrentNetcds => Others.All(
-        peer => peer.Program is { Status: not null, IsOlderNetcd: false } || (peer.Program is null && Cluster.Features.LacksV2));
+    /// <summary>Whether every peer was a netcd member when it was last probed.</summary>
+    /// <remarks>From cluster version 3.6 on, a peer that was not seen is one too, or gets no v2 entry.</remarks>
+    public bool AreAllNetcds =>
+        Others.All(peer => peer.Program is { Status: not null } || (peer.Program is null && Cluster.Features.LacksV2));
 
-    /// <summary>Whether the others are all connected and are a quorum, but none of them sends anything for a repair.</summary>
+    /// <summary>Whether the others are a quorum, and are all connected etcd members, which send nothing for a repair.</summary>
     public bool RepairOnlyAsLeaders => Others.Count(static peer => !peer.Record.IsLearner) > 1
-        && Others.All(static peer => peer.ConnectedProgram is { Status: not { SendsRepairs: true } });
+        && Others.All(static peer => peer.ConnectedProgram is { Status: null });
 
     /// <summary>Whether this member has no vote, and every voter was an etcd when it was last probed, as in a trial.</summary>
     public bool IsLearnerOfEtcds => Cluster.Members.GetValueOrDefault(Self) is { IsLearner: true }

@@ -2,56 +2,49 @@ using System.Globalization;
 using System.Text.Json;
 using Netcd.Raft;
 using Netcd.Raft.Log;
-using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Options;
 using Netcd.Transport;
 
 namespace Netcd.Server.Compatibility.Peers;
 
 /// <summary>What a netcd's <c>/netcd/members</c> reveals about its program.</summary>
-/// <param name="KeepsV3">Whether it keeps v3 data.</param>
-/// <param name="KeepsUsers">Whether it enforces v3 users.</param>
+/// <param name="KeepsV3">Whether it keeps v3 data and users.</param>
 /// <param name="EtcdRelease">The release of the etcds that it has last shared its log with; null for none.</param>
-/// <param name="KnowsRollback">Whether it applies the record of <see cref="V2Rollback"/>.</param>
-internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? EtcdRelease, bool KnowsRollback)
+/// <param name="HasHistoryField">Whether it reports a history ID, even an empty one.</param>
+internal sealed record NetcdPeerStatus(bool KeepsV3, Version? EtcdRelease, bool HasHistoryField)
 {
-    /// <summary>Whether it sends values and snapshots to a member that repairs itself. 0.2.0 does not.</summary>
-    public bool SendsRepairs { get; init; }
-
-    /// <summary>Of its state, newest first; null without v3 data, and up to netcd 0.6.0.</summary>
+    /// <summary>Of its state, newest first; null without v3 data.</summary>
     public List<StateSample>? Samples { get; init; }
 
     /// <summary>Whether damage keeps it from sending a snapshot.</summary>
     public bool IsStateDamaged { get; init; }
 
-    /// <summary>Whether NOSPACE may end as far as it is concerned; null if it knows of no such alarm, and up to netcd 0.3.0.</summary>
+    /// <summary>Whether NOSPACE may end as far as it is concerned; null if it knows of no such alarm.</summary>
     public bool? HasHadRoom { get; init; }
 
     /// <summary>No snapshot that it sends is newer than this; null if it does not say.</summary>
     public ulong? CommitIndex { get; init; }
 
-    /// <summary>The end of its log; null during a repair, and up to netcd 0.5.0.</summary>
+    /// <summary>The end of its log; null during a repair.</summary>
     public EntryId? LastEntry { get; init; }
 
-    /// <summary>Null up to netcd 0.3.0.</summary>
     public SharedSettings? Settings { get; init; }
 
     /// <summary>The ID of the member that has responded, as text.</summary>
     public string? ReportedBy { get; init; }
 
-    /// <summary>The default up to netcd 0.5.0.</summary>
     public HistoryId History { get; init; }
 
-    /// <summary>Whether its log showed at its start that it has published itself. False up to netcd 0.6.0.</summary>
+    /// <summary>Whether its log showed at its start that it has published itself.</summary>
     public bool HasRunBefore { get; init; }
 
-    /// <summary>The IDs of the clusters from which its data was restored, as text. None up to netcd 0.6.0.</summary>
+    /// <summary>The IDs of the clusters from which its data was restored, as text.</summary>
     public IReadOnlyList<string> RestoredFrom { get; init; } = [];
 
     /// <summary>Its tag and claim for the backup. Empty before it has a tag; null without a backup.</summary>
     public string? Backup { get; init; }
 
-    /// <summary>The last entry that it has uploaded; null unless it writes the backup, and up to netcd 0.5.0.</summary>
+    /// <summary>The last entry that it has uploaded; null unless it writes the backup.</summary>
     public ulong? BackupIndex { get; init; }
 
     /// <summary>Returns null if the response is not such a status.</summary>
@@ -63,11 +56,9 @@ internal sealed record NetcdPeerStatus(bool KeepsV3, bool KeepsUsers, Version? E
             return document.RootElement is { ValueKind: JsonValueKind.Object } root
                 ? new NetcdPeerStatus(
                     root.TryGetProperty("v3Revision", out _),
-                    root.TryGetProperty("v3AuthEnabled", out _),
                     root.TryGetProperty("etcdRelease", out var text) && EtcdVersion.TryParse($"{text}", out var release) ? release : null,
-                    root.TryGetProperty("wayBackClosed", out _))
+                    root.TryGetProperty("historyId", out _))
                 {
-                    SendsRepairs = root.TryGetProperty("sendsRepairs", out _),
                     Samples = TextOf(root, "stateSamples") is { } samples ? StateSample.Parse(samples) : null,
                     ReportedBy = TextOf(root, "answeredBy"),
                     History = HistoryId.Parse(TextOf(root, "historyId")),

@@ -118,7 +118,7 @@ internal sealed class PeerProber(
 
     /// <summary>A proxy in front of a netcd may hide its status, so that it looks like an etcd.</summary>
     private bool IsRetryDue(KnownPeer peer, long probedAt) =>
-        peer is { IsAbsent: false } and not { IsConfirmed: true, Support: V3Support.KeepsV3 or V3Support.KeepsV3AndUsers }
+        peer is { IsAbsent: false } and not { IsConfirmed: true, Support: V3Support.KeepsV3AndUsers }
         && time.GetElapsedTime(probedAt) >= RetryInterval;
 
     private KnownPeer Describe(MemberRecord record)

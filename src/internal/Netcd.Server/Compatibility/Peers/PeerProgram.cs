@@ -17,16 +17,13 @@ internal sealed record PeerProgram(MemberId Id, Version Release, string Cluster,
     /// <summary>Whether it panics at a v2 entry.</summary>
     public bool LacksV2 => IsEtcd3 && EtcdFeatures.Of(Release).LacksV2;
 
-    /// <summary>
-    /// Whether it is a netcd 0.1.0, which knows neither the record that blocks a rollback to etcd nor a limit of learners.
-    /// </summary>
-    public bool IsOlderNetcd => Status is { KnowsRollback: false };
+    /// <summary>Whether it is a netcd member that would apply entries differently. Its status has no version to compare.</summary>
+    public bool IsTooOld => Status is { HasHistoryField: false };
 
     public V3Support Support => Status switch
     {
         null => V3Support.Etcd,
         { KeepsV3: false } => V3Support.NetcdWithoutV3,
-        { KeepsUsers: false } => V3Support.KeepsV3,
         _ => V3Support.KeepsV3AndUsers,
     };
 

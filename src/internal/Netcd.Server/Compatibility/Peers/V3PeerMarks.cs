@@ -6,19 +6,13 @@ namespace Netcd.Server.Compatibility.Peers;
 /// <summary>Remembers across restarts which peers keep v3 data and users. Thread-safe.</summary>
 internal sealed class V3PeerMarks(DataDirectory directory, MarkerWriter writer)
 {
-    public V3Support Read(MemberId peer) => !directory.Markers.IsV3Peer(peer) ? V3Support.Unknown
-        : directory.Markers.IsV3AuthPeer(peer) ? V3Support.KeepsV3AndUsers
-        : V3Support.KeepsV3;
+    public V3Support Read(MemberId peer) => directory.Markers.IsV3AuthPeer(peer) ? V3Support.KeepsV3AndUsers : V3Support.Unknown;
 
     public void Write(MemberId peer, V3Support support)
     {
         if (directory.KeepsV3Data || support == V3Support.Unknown)
         {
-            writer.Post(() =>
-            {
-                directory.Markers.SetV3AuthPeer(peer, support is V3Support.KeepsV3AndUsers or V3Support.Etcd);
-                directory.Markers.SetV3Peer(peer, support is V3Support.KeepsV3AndUsers or V3Support.Etcd or V3Support.KeepsV3);
-            });
+            writer.Post(() => directory.Markers.SetV3AuthPeer(peer, support is V3Support.KeepsV3AndUsers or V3Support.Etcd));
         }
     }
 }

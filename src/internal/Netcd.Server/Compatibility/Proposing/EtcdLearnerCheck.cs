@@ -27,15 +27,12 @@ internal sealed class EtcdLearnerCheck(int learnersMax, ClusterMembership member
             return null;
         }
 
-        var peers = await QueryPeersAsync(view, cancellationToken);
-        return view.Features.HasLearnerLimit && !peers.Any(static peer => peer.IsOlderNetcd)
+        var others = view.Members.Remove(membership.Id).Values;
+        var peers = (await ProbedPeers.TakeAsync(others, inquiry, ProbeTimeout, cancellationToken)).Peers;
+        return view.Features.HasLearnerLimit
             ? peers.FirstOrDefault(peer => peer.IsEtcd3 && view.LearnerCount >= learnersMax)
             : peers.FirstOrDefault(static peer => peer.IsEtcd3 && EtcdApplyRules.UpdatesOnlyUrls(peer.Release));
     }
-
-    /// <summary>Whether a netcd 0.1.0 is a member. It admits one learner with the flag at every version.</summary>
-    public async Task<bool> HasOlderNetcdAsync(ClusterView view, CancellationToken cancellationToken) =>
-        (await QueryPeersAsync(view, cancellationToken)).Any(static peer => peer.IsOlderNetcd);
 
     /// <summary>Returns why a learner must not be promoted, or null. An etcd that rejects the entry would count another quorum.</summary>
     public async Task<MembershipResult.Failed?> ValidatePromotionAsync(MemberId learner, CancellationToken cancellationToken)
@@ -55,7 +52,4 @@ internal sealed class EtcdLearnerCheck(int learnersMax, ClusterMembership member
 
         return null;
     }
-
-    private async Task<IReadOnlyList<PeerProgram>> QueryPeersAsync(ClusterView view, CancellationToken cancellationToken) =>
-        (await ProbedPeers.TakeAsync(view.Members.Remove(membership.Id).Values, inquiry, ProbeTimeout, cancellationToken)).Peers;
 }

@@ -50,8 +50,8 @@ internal sealed class V2Gate(
             return null;
         }
 
-        // An etcd 3.5 or an older netcd would store the record and keep its index.
-        var aligns = !V2Rollback.HasData(store) && prober.Read().AreAllCurrentNetcds;
+        // An etcd 3.5 would store the record and keep its index.
+        var aligns = !V2Rollback.HasData(store) && prober.Read().AreAllNetcds;
         return aligns || membership.Current.Features.LacksV2
             ? new V2Command { Method = V2Method.Put, Path = V2Rollback.Key, Value = aligns ? V2Rollback.RequestAlignment(store) : [] }
             : null;
@@ -69,9 +69,9 @@ internal sealed class V2Gate(
                 + "which has no v2 API; start it as a netcd, or remove it");
         }
 
-        return peers.Cluster.Downgrade is not null && !peers.AreAllCurrentNetcds
+        return peers.Cluster.Downgrade is not null && !peers.AreAllNetcds
             ? NotCapable("after a downgrade from 3.6 the members may have different v2 indexes, so the first v2 write needs every "
-                + "member to be netcd 0.2.0 or later")
+                + "member to run netcd")
             : null;
     }
 

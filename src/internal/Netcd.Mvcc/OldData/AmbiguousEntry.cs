@@ -2,7 +2,7 @@ using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Requests;
 using Netcd.Wire;
 
-namespace Netcd.Mvcc.Netcd010;
+namespace Netcd.Mvcc.OldData;
 
 /// <summary>
 /// Finds and rewrites log entries that an etcd would apply differently. netcd 0.1.0 proposed a client's own bytes. In those, a

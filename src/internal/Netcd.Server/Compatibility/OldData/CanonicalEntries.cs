@@ -1,9 +1,9 @@
-using Netcd.Mvcc.Netcd010;
+using Netcd.Mvcc.OldData;
 using Netcd.Raft.Log;
 
-namespace Netcd.Server.Compatibility.Netcd010;
+namespace Netcd.Server.Compatibility.OldData;
 
-/// <summary>Rewrites each <see cref="AmbiguousEntry"/> that comes from the WAL or from a peer, so that none is sent on as it is.</summary>
+/// <summary>Rewrites each <see cref="AmbiguousEntry"/> that comes from the WAL, so that none is sent on as it is.</summary>
 /// <remarks>Raft matches entries by term and index, and the rewritten entry means the same to every netcd.</remarks>
 internal static class CanonicalEntries
 {

@@ -4,9 +4,9 @@ using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Peers;
 using Netcd.Wire;
 
-namespace Netcd.Server.Compatibility.Netcd010;
+namespace Netcd.Server.Compatibility.Proposing;
 
-/// <summary>Refuses the first v3 write, and the first v3 user or role, beside a netcd that would stop at it. Thread-safe.</summary>
+/// <summary>Refuses the first v3 write, and the first v3 user or role, beside a member with <c>--allow-v3-keys</c>. Thread-safe.</summary>
 internal sealed class V3Gate(ClusterMembership membership, MvccReader store, PeerProber prober)
 {
     /// <summary>Returns why a v3 request may not be proposed yet, or null. Concurrent callers share their probes.</summary>

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Netcd.Disk.Netcd010;
+namespace Netcd.Disk.OldData;
 
 /// <summary>
 /// The key in which netcd 0.1.0 recorded whether its <c>db</c> had all v3 writes. All zeros means that the log may have had many more.

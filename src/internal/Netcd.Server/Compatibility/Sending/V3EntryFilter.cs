@@ -8,9 +8,9 @@ using Netcd.Server.Compatibility.Peers;
 using Netcd.Server.Logging;
 using Netcd.Wire;
 
-namespace Netcd.Server.Compatibility.Netcd010;
+namespace Netcd.Server.Compatibility.Sending;
 
-/// <summary>Withholds the v3 data and users at which a netcd 0.1.0 would stop (decision 67). Driver thread only.</summary>
+/// <summary>Withholds v3 users and roles from a member with <c>--allow-v3-keys</c> (decision 67). Driver thread only.</summary>
 /// <remarks>Heartbeats pass, so the peer starts no election.</remarks>
 internal sealed class V3EntryFilter(PeerProber prober, MvccReader store, bool keepsV3Data, ILogger logger)
 {
@@ -26,47 +26,38 @@ internal sealed class V3EntryFilter(PeerProber prober, MvccReader store, bool ke
 
     public bool Admits(Message message) => message.Type switch
     {
-        MessageType.Append when IsDoubtful(message.To) => AdmitsAppend(message),
-        MessageType.Snapshot => AdmitsSnapshot(message.To),
+        MessageType.Append when _doubtful.AsSpan().Contains(message.To) => AdmitsAppend(message),
+        MessageType.Snapshot => !store.Auth.IsUsed || EnforcesUsers(message.To),
         _ => true,
     };
 
-    private bool IsDoubtful(MemberId peer) => _doubtful.AsSpan().Contains(peer);
-
-    private bool AdmitsAppend(Message append) =>
-        !Withholds(append.To, V3Content.Data, () => Has(append, static entry => UnservedV3Request.FindWrite(entry) is not null))
-        && !Withholds(append.To, V3Content.Users, () => Has(append, UnservedV3Request.CreatesNetcdUsers));
-
-    private bool AdmitsSnapshot(MemberId to) => (!store.Auth.IsUsed || EnforcesUsers(to))
-        && !(IsDoubtful(to) && Withholds(to, V3Content.Data, () => store.CurrentRevision > 1 || store.Leases.Count > 0));
-
-    private bool Withholds(MemberId to, V3Content content, Func<bool> hasContent)
+    private bool AdmitsAppend(Message append)
     {
         var peers = prober.Read();
-        if (peers.Find(other => other.Id == to) is not { } peer)
+        if (peers.Find(other => other.Id == append.To) is not { } peer)
         {
-            return false;
+            return true;
         }
 
-        var mayReceive = V3Verdicts.MayReceive(peers, peer, content);
-        if (mayReceive == true || !hasContent())
+        var mayReceive = V3Verdicts.MayReceiveUsers(peers, peer);
+        if (mayReceive == true || !CreatesUsers(append))
         {
-            return false;
+            return true;
         }
 
         if (mayReceive is null && !peer.IsAbsent)
         {
-            _ = prober.ProbeAsync(to);
+            _ = prober.ProbeAsync(peer.Id);
         }
-        else if (mayReceive == false && _withoutEntries.Add(to))
+        else if (mayReceive == false && _withoutEntries.Add(peer.Id))
         {
-            MemberLog.EntriesWithheld(logger, to, content == V3Content.Users ? "users" : "data");
+            MemberLog.EntriesWithheld(logger, peer.Id);
         }
 
-        return true;
+        return false;
     }
 
-    /// <summary>An older netcd does not stop at the users of a snapshot: it ignores them. So no doubt is allowed.</summary>
+    /// <summary>Such a member does not stop at the users of a snapshot: it ignores them. So no doubt is allowed.</summary>
     private bool EnforcesUsers(MemberId to)
     {
         if (prober.Find(to) is { Support: V3Support.Unknown } or { HasReconnected: true })
@@ -83,11 +74,12 @@ internal sealed class V3EntryFilter(PeerProber prober, MvccReader store, bool ke
         return enforces == true;
     }
 
-    private static bool Has(Message append, Func<EntryEnvelope, bool> isSought)
+    private static bool CreatesUsers(Message append)
     {
         try
         {
-            return append.Entries.Any(entry => entry.Type == EntryType.Normal && isSought(EntryEnvelope.Decode(entry.Data)));
+            return append.Entries.Any(
+                static entry => entry.Type == EntryType.Normal && UnservedV3Request.CreatesNetcdUsers(EntryEnvelope.Decode(entry.Data)));
         }
         catch (WireFormatException)
         {

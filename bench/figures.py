@@ -370,18 +370,22 @@ def describe_run(table: Table, bench: Bench, setup: str, page: str) -> str:
     return "\n".join([f"The options were `{options}`.", *[sentence for sentence in sentences if sentence not in introduction]])
 
 
-def describe_setup(netcd: Path) -> str:
-    def read_version(program: Path) -> str:
-        return read_output(program, "--version").splitlines()[0].split(": ")[1]
+def read_version(program: Path) -> str:
+    return read_output(program, "--version").splitlines()[0].split(": ")[1]
 
+
+def replace_commit(page: str, netcd: Path) -> str:
     version = read_version(netcd)
     commit = re.search(r"commit \w{8}", version)
+    return re.sub(r"(?<=are from netcd at )[^,]+", commit[0] if commit else f"version {version}", page, count=1)
+
+
+def describe_setup() -> str:
     model = re.search(r"^model name\s*: (.+)$", Path("/proc/cpuinfo").read_text(), re.MULTILINE)
     cpu = re.sub(r"\((R|TM)\)", "", model[1]) if model else os.uname().machine
     memory_gib = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
     file_system = read_output("df", "--output=fstype", tempfile.gettempdir()).split()[-1]
-    return (f"netcd was at {commit[0] if commit else f'version {version}'}.\n"
-            f"etcd was {read_version(ETCD_FOR_V3)}, or {read_version(ETCD_FOR_V2)} for v2.\n"
+    return (f"etcd was {read_version(ETCD_FOR_V3)}, or {read_version(ETCD_FOR_V2)} for v2.\n"
             f"The machine had {os.cpu_count()} CPUs ({cpu}) and {memory_gib:.0f} GiB.\n"
             f"The data was on {file_system}.")
 
@@ -436,7 +440,7 @@ def measure_pages(name: str, table: Table, bench: Bench, setup: str) -> dict[Pat
     page = PAGE.read_text(encoding="utf-8")
     text = f"{rows}\n\n{describe_run(table, bench, setup, page)}"
     print(f"{text}\n", flush=True)
-    pages = {PAGE: replace_table(page, name, text)}
+    pages = {PAGE: replace_commit(replace_table(page, name, text), bench.netcd)}
     if isinstance(table, PeakTable):
         pages[CHART] = table.draw(bench)
     return pages | {path: replace_readme_rows(path.read_text(encoding="utf-8"), table, bench) for path in READMES}
@@ -460,7 +464,7 @@ def main() -> int:
     if not options.no_build and not all(uses_go(tables[name].sources[0]) for name in names):
         subprocess.run(["dotnet", "build", "-c", "Release", "--disable-build-servers", LOAD_TEST], check=True)
 
-    setup, status = describe_setup(bench.netcd), 0
+    setup, status = describe_setup(), 0
     for name in names:
         try:
             for path, page in measure_pages(name, tables[name], bench, setup).items():

@@ -23,7 +23,7 @@ VALUES = {
         "extraEnv": [{"name": "TZ", "value": "UTC"}],
         "monitoring": {"prometheus": True, "dashboard": True},
     },
-    "locks": {"replicas": 0, "nameOverride": "netcd"},  # As version 0.2.0 named it.
+    "locks": {"replicas": 0, "nameOverride": "netcd"},  # The name that an alias would change.
     "unused": {"enabled": False},
 }
 

@@ -95,8 +95,8 @@ public sealed class V3KeysClient
         cancellationToken);
 
     /// <summary>
-    /// Without a linearizable range, etcd and netcd up to 0.5.0 compare with the member's own keys, however old. So this adds a range that
-    /// needs no further permission, and hides its response.
+    /// Without a linearizable range, etcd compares with the member's own keys, however old. So this adds a range that needs no
+    /// further permission, and hides its response.
     /// </summary>
     private async Task<TxnResponse> CompareAsync(TxnRequest request, CancellationToken cancellationToken)
     {

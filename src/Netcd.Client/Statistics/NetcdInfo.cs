@@ -6,10 +6,10 @@ public sealed class NetcdInfo
     internal NetcdInfo(string version, string commit, bool servesV3, bool isV3AuthEnabled) =>
         (Version, Commit, ServesV3, IsV3AuthEnabled) = (version, commit, servesV3, isV3AuthEnabled);
 
-    /// <summary>The version of netcd, such as <c>0.1.0</c>; empty if the member is too old to report it.</summary>
+    /// <summary>The version of netcd, such as <c>1.2.3</c>.</summary>
     public string Version { get; }
 
-    /// <summary>The commit that it was built from; empty if the member is too old to report it.</summary>
+    /// <summary>The commit that it was built from.</summary>
     public string Commit { get; }
 
     /// <summary>Whether it serves the v3 API. Authentication of the v2 API does not protect v3 keys.</summary>
@@ -36,6 +36,6 @@ public sealed class NetcdInfo
     /// </summary>
     public IReadOnlyList<string> ReachableMembers { get; internal init; } = [];
 
-    /// <summary>The member's values of the settings that all members should agree on, by flag; empty up to netcd 0.3.0.</summary>
+    /// <summary>The member's values of the settings that all members should agree on, by flag.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; internal init; } = new Dictionary<string, string>();
 }

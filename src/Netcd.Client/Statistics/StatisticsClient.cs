@@ -101,7 +101,7 @@ public sealed class StatisticsClient
 
     /// <summary>
     /// Gets up to ten prefixes of each API that fill the netcd that responds, the largest first. With authentication on, only root may.
-    /// An etcd and netcd 0.3.0 respond with 404.
+    /// An etcd member responds with 404.
     /// </summary>
     public async Task<IReadOnlyList<PrefixSize>> GetLargestPrefixesAsync(CancellationToken cancellationToken = default)
     {
@@ -111,7 +111,7 @@ public sealed class StatisticsClient
 
     /// <summary>
     /// Gets the quotas that the responding netcd enforces on keys with a prefix, for a user who may read those. <c>*</c> is all keys,
-    /// and an empty prefix the v3 store. netcd 0.4.0 gives all quotas, and only to root; an etcd and netcd 0.3.0 respond with 404.
+    /// and an empty prefix the v3 store. An etcd member responds with 404.
     /// </summary>
     public async Task<IReadOnlyList<PrefixSize>> GetPrefixQuotasAsync(string prefix, CancellationToken cancellationToken = default)
     {

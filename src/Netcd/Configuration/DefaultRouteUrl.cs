@@ -28,7 +28,7 @@ internal sealed class DefaultRouteUrl : FlagSource
             ? [.. listAddresses().Select(address => $"{listener with { Host = address.ToString() }}")]
             : [];
 
-    /// <summary>Returns the URLs with which a member with these flags may have been bootstrapped. 0.6.0 took localhost.</summary>
+    /// <summary>Returns the URLs with which a member with these flags may have been bootstrapped. Old data has localhost.</summary>
     public static ImmutableArray<string> ListDefaults(string[] urls, FlagValues given, NetcdSettings settings) =>
         urls.Length == 0 || given.IsSet(Advertised) ? []
         : ListensAtLocalhostUrl(settings) ? [.. urls, Advertised.DefaultText]

@@ -14,7 +14,7 @@ internal static class VersionText
 
     public static BuildInfo Build { get; } = BuildInfo.Of(typeof(VersionText).Assembly);
 
-    /// <summary>The version of netcd, such as "0.1.0".</summary>
+    /// <summary>The version of netcd, such as "1.2.3".</summary>
     public static string Version => Build.Version;
 
     /// <summary>The source commit, if it was known at build time.</summary>

@@ -56,7 +56,7 @@ public sealed class RaftNode
     public bool SuspectsLeader => _member.Timer.SuspectsLeader;
 
     /// <summary>
-    /// Whether what this member proposes now can become an entry only in the present term. False behind an etcd or an older netcd, which
+    /// Whether what this member proposes now can become an entry only in the present term. False behind an etcd member, which
     /// may forward it to a later leader.
     /// </summary>
     public bool BindsProposalsToTerm => Role == RaftRole.Leader || _member.LeaderChecksProposalTerms;

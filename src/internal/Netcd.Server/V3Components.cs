@@ -285,7 +285,7 @@ public sealed class V3Components
     public SnapshotDownload CreateDownload(CancellationToken cancellationToken) =>
         new(_directory.CreateSpool(), _spools, _pacer, _time, cancellationToken);
 
-    /// <summary>An etcd or an older netcd reports no settings, so it may have the check on.</summary>
+    /// <summary>An etcd member reports no settings, so it may have the check on.</summary>
     private static bool MayCompareCompactions(SharedComponents shared) =>
         (shared.Settings.Safer.CompactionCheckInterval ?? shared.Options.CorruptionChecks.CompactionInterval) is not null
         || shared.Membership.Current.Members.Keys.Any(member => shared.Settings.Of(member) is null);

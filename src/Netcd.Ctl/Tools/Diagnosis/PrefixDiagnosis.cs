@@ -21,7 +21,7 @@ internal static class PrefixDiagnosis
                 "At 100 % its writes are refused. Its owner must free space, or raise its limit in --client-limits-file.",
                 Alert.NetcdPrefixAlmostFull));
 
-    /// <summary>Asks the first netcd that reports prefixes. An etcd and an older netcd cannot.</summary>
+    /// <summary>Asks the first netcd that reports prefixes. An etcd member cannot.</summary>
     public static async Task<(IReadOnlyList<PrefixSize> Sizes, IEnumerable<Finding> Findings)> FindLargestAsync(
         NetcdClientOptions options, IEnumerable<MemberProbeResult> members)
     {

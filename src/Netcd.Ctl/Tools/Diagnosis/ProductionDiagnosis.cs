@@ -96,7 +96,7 @@ internal static class ProductionDiagnosis
                 $"Production: not checked at {unknown}: {item.Text}",
                 members.Any(static member => member.Probe is { IsGrpcOnly: true })
                     ? "A member's client URL serves only gRPC. Add its --listen-client-http-urls to --endpoints, on its machine if need be."
-                    : "etcd members, netcd up to 0.3.0 and members that are down report no settings, and only v2's root "
+                    : "etcd members and members that are down report no settings, and only v2's root "
                         + "can read its roles. Check it by hand.")
             : new(FindingLevel.Good, $"Production: {item.Text}");
 

@@ -2,7 +2,7 @@ using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 
-/// <summary>Compares the settings that the members should agree on. An etcd reports none, and neither does netcd up to 0.3.0.</summary>
+/// <summary>Compares the settings that the members should agree on. An etcd member reports none.</summary>
 internal static class SettingsDiagnosis
 {
     public static IEnumerable<Finding> Check(IReadOnlyList<(string Name, MemberProbeResult Probe)> members) =>
@@ -29,7 +29,7 @@ internal static class SettingsDiagnosis
             yield return new Finding(
                 silent.Count < members.Count ? FindingLevel.Warning : FindingLevel.Good,
                 $"The settings of {string.Join(", ", silent.Select(static member => member.Name))} were not compared",
-                "etcd members, netcd up to 0.3.0 and gRPC-only ports report no settings. Check by hand that their flags agree.");
+                "etcd members and gRPC-only ports report no settings. Check by hand that their flags agree.");
         }
     }
 }

@@ -10,7 +10,7 @@ internal sealed record Principal(string User, ulong? AuthRevision = null)
     /// <summary>The user's password hash when the credentials were verified. Null if there was no such user.</summary>
     public string? PasswordHash { get; init; }
 
-    /// <summary>What a JWT says of its user's password at the login. Null in a token of etcd, or of netcd up to 0.7.0.</summary>
+    /// <summary>What a JWT says of its user's password at the login. Null in a token of etcd.</summary>
     public string? PasswordDigest { get; init; }
 
     /// <summary>Whether a certificate proves it. Only then the name need not be a user's.</summary>

@@ -88,7 +88,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
         IEnumerable<Alarm> alarms;
         if (request.Action == AlarmRequest.Types.AlarmAction.Get)
         {
-            // Unlike etcd, do not go through the log: health checks call this, and members of older versions would stop at the entry.
+            // Unlike etcd, do not go through the log: health checks call this often.
             await raft.WaitForReadIndexAsync(call);
             alarms = member.V3.Store.Alarms.List((AlarmKind)request.Alarm);
         }

@@ -12,8 +12,8 @@ internal static class CurrentFlag
     public static readonly byte[] Key = Encoding.ASCII.GetBytes(Name);
 
     /// <summary>
-    /// The value in every new file, without which 0.1.0 would warn. 0.1.0 clears it in place. It is the CRC-32C polynomial, so that leaves
-    /// all checksums valid.
+    /// The value in every new file, without which a file that etcd has continued would count as a lagging copy. 0.1.0 cleared it in
+    /// place. It is the CRC-32C polynomial, so that left all checksums valid.
     /// </summary>
     public static ReadOnlySpan<byte> Set => [0xF1, 0x76, 0xEC, 0x05, 0x01, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 

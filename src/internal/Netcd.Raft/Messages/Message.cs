@@ -34,7 +34,7 @@ public sealed record Message
 
     /// <summary>
     /// Refuses a vote or an append. In a heartbeat response, the sender cannot write. In a heartbeat to such a member, the leader
-    /// commits without it. etcd and netcd up to 0.6.0 neither set nor read it in those two.
+    /// commits without it. etcd neither sets nor reads it in those two.
     /// </summary>
     public bool Reject { get; init; }
 
@@ -44,13 +44,13 @@ public sealed record Message
     /// <summary>In a heartbeat response, that the sender should not get the leadership.</summary>
     public bool AvoidsLeadership { get; init; }
 
-    /// <summary>In a heartbeat or an append, that the leader takes proposals with a term. etcd and netcd up to 0.8.0 do not.</summary>
+    /// <summary>In a heartbeat or an append, that the leader takes proposals with a term. etcd does not.</summary>
     public bool ChecksProposalTerms { get; init; }
 
     /// <summary>Marks a heartbeat response that asks any member for its state, and the snapshot that this member sends.</summary>
     public bool IsForRepair { get; init; }
 
-    /// <summary>The sender's history; null from an etcd, and from netcd up to 0.5.0.</summary>
+    /// <summary>The sender's history; null from an etcd.</summary>
     public HistoryId? History { get; init; }
 
     /// <summary>In a heartbeat, a value that the recipient echoes. In a vote request, marks a leadership transfer.</summary>

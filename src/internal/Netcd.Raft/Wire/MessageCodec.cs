@@ -19,8 +19,8 @@ public static class MessageCodec
     internal const int EntriesMax = 256 * 1024;
 
     /// <summary>
-    /// The type of a proposal that is bound to a term. etcd and older netcd ignore unknown types. They would forward an ordinary proposal
-    /// into a later term, if one of them had replaced the leader's process while the message was on its way.
+    /// The type of a proposal that is bound to a term. etcd ignores unknown types. It would forward an ordinary proposal
+    /// into a later term, if it had replaced the leader's process while the message was on its way.
     /// </summary>
     internal const ulong BoundProposalType = 100;
 

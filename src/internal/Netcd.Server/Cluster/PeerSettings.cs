@@ -38,7 +38,7 @@ internal sealed class PeerSettings
         from flag in _own.FindDifferences(Of(id) ?? _own)
         select (id, flag);
 
-    /// <summary>Returns null for a member that has reported none: an etcd, an older netcd, or one that was not reached yet.</summary>
+    /// <summary>Returns null for a member that has reported none: an etcd member, or one that was not reached yet.</summary>
     public SharedSettings? Of(MemberId id) => id == _membership.Id ? _own : _reports.GetValueOrDefault(id)?.Peer;
 
     /// <summary>Changes a value of this member. It is logged only against new reports, since the peers may have changed it too.</summary>

@@ -17,7 +17,7 @@ namespace Netcd.Server.Driver;
 /// <para>
 /// So a follower reports its disk in each heartbeat response, and the leader's next heartbeat says whether the cluster commits without it.
 /// That must hold for an election timeout, since disks of one size fill at almost the same time. A leader first hands over.
-/// An etcd or an older netcd says nothing as the leader, so the guard does not act under one.
+/// An etcd member says nothing as the leader, so the guard does not act under one.
 /// </para>
 /// </remarks>
 internal sealed class FullDiskGuard(

@@ -3,7 +3,7 @@ using System.Reflection;
 namespace Netcd.Server.Lifecycle;
 
 /// <summary>Identifies a build of netcd. The versions in etcd's API name the etcd that it replaces.</summary>
-/// <param name="Version">For example <c>0.1.0</c>.</param>
+/// <param name="Version">For example <c>1.2.3</c>.</param>
 /// <param name="Commit">The commit that was built, or <c>unknown</c>.</param>
 public sealed record BuildInfo(string Version, string Commit)
 {

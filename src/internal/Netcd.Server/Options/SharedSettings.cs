@@ -108,7 +108,7 @@ public sealed record SharedSettings(ImmutableSortedDictionary<string, string> Va
         return new SharedSettings(values.ToImmutable());
     }
 
-    /// <summary>Reads a peer's status. Returns null if it has no settings, as that of netcd 0.3.0.</summary>
+    /// <summary>Reads a peer's status. Returns null if it has no settings.</summary>
     internal static SharedSettings? Read(JsonElement status) =>
         status.TryGetProperty("settings", out var settings) && settings.ValueKind == JsonValueKind.Object
             ? new SharedSettings(NoValues.SetItems(settings.EnumerateObject().Take(ValuesMax)

@@ -93,7 +93,7 @@ internal sealed class AutoDisarm(
             raised.Alarm.Member != peer.Value || quota.HasRoomAfter(raised.Shortage with { MemoryBytesMax = long.MaxValue }));
     }
 
-    /// <summary>Returns null for a peer that is absent, has not applied the alarm, or is an etcd or an older netcd.</summary>
+    /// <summary>Returns null for a peer that is absent, has not applied the alarm, or is an etcd member.</summary>
     private async Task<bool?> AskAsync(MemberRecord peer) =>
         (await statuses.ReadAsync(peer, ageMax: PollInterval, PeerTimeout))?.Netcd?.HasHadRoom;
 

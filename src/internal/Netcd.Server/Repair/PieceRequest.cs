@@ -28,7 +28,7 @@ internal sealed record PieceRequest(WalMetadata Sender, bool IsForEntries, Revis
     private const int PutField = 4;
     private const int TombstoneField = 5;
 
-    /// <summary>The sender's history. netcd up to 0.5.0 sends none.</summary>
+    /// <summary>The sender's history.</summary>
     public HistoryId History { get; init; }
 
     /// <exception cref="WireFormatException">The bytes are no request.</exception>

@@ -34,7 +34,7 @@ internal sealed class DuplicateGuard(PeerContext contact, CancellationToken stop
 
     private LocalMember Local => contact.Local;
 
-    /// <summary>Whether a request in the peer's name may be served. etcd and older netcds send no identity, and always may.</summary>
+    /// <summary>Whether a request in the peer's name may be served. etcd members send no identity, and always may.</summary>
     public ValueTask<bool> AdmitsAsync(HttpExchange exchange)
     {
         var sender = Encoding.ASCII.GetString(exchange.Header(ProcessIdentity.HeaderUtf8));

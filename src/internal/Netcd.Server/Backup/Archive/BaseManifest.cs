@@ -15,7 +15,7 @@ internal sealed record BaseManifest(
     /// <summary>The size of a part's content, unless one value is larger.</summary>
     public const int PartBytes = 4 * 1024 * 1024;
 
-    /// <summary>Its writer; 0 for netcd 0.2.0, which ignores this field and those after it.</summary>
+    /// <summary>Its writer; 0 in a manifest of netcd 0.2.0, which ends before this field.</summary>
     public uint Writer { get; init; }
 
     public static BaseManifest Read(BinaryReader input)

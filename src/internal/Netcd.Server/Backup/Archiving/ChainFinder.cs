@@ -112,7 +112,7 @@ internal sealed class ChainFinder(
     }
 
     /// <summary>
-    /// Takes a timeline that no peer could report, as in a cluster with etcd or netcd 0.2.0: one that this directory has a record
+    /// Takes a timeline that no peer could report, as in a mixed cluster: one that this directory has a record
     /// of, or that has an entry from this member's own time in the cluster.
     /// </summary>
     /// <returns>The timelines that it has skipped, and whether their last entry is in its log.</returns>

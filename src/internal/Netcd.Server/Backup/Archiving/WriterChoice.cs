@@ -39,7 +39,7 @@ internal sealed class WriterChoice(
         return MayUpload && (leader == membership.Id
             || (needsDeputy && !membership.Current.Members.Keys.TakeWhile(id => id != membership.Id).Any(IsDeputy)));
 
-        // An older netcd reports no settings, and stands in only for an etcd.
+        // A member that has not reported its settings yet stands in only for an etcd member.
         bool IsDeputy(MemberId id) =>
             transport.ActiveSince(id) is not null && (settings.Of(id) is { } other ? IsFit(other) : isEtcd && !peers.IsEtcd(id));
     }

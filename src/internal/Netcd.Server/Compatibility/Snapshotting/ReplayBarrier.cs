@@ -45,7 +45,7 @@ internal sealed class ReplayBarrier(AppliedState state)
         if (v2 is not null)
         {
             _lastV2Index = index;
-            _index = v2.Path == V2Rollback.Key ? index : _index; // An older netcd would replay the record to another v2 index.
+            _index = v2.Path == V2Rollback.Key ? index : _index; // etcd 3.5 would replay the record to another v2 index.
         }
 
         if (!ReferenceEquals(_view, state.Cluster.View))

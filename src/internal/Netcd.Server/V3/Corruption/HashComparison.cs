@@ -102,7 +102,7 @@ internal sealed class HashComparison(
             }
             else if (prober.Find(other.Id) is not { Program.Status.Samples: not null })
             {
-                _results.TryRemove(other.Id, out _); // Once asked, a netcd up to 0.6.0 would hash at every compaction.
+                _results.TryRemove(other.Id, out _); // It sends no samples, so nothing would renew the result.
             }
             else if (isConnected && _attemptsLeft.GetValueOrDefault(other.Id) > 0)
             {

@@ -16,7 +16,7 @@ internal sealed class LeaseForwarder(RaftProgress progress, ClusterMembership me
     /// <summary>The count of leader changes when a leader last failed to renew a whole batch. The next leader is tried anew.</summary>
     private long _leaderChangesAtFailedBatch = -1;
 
-    /// <summary>False once the present leader has turned out to be an etcd, or a netcd before 0.4.0.</summary>
+    /// <summary>False once the present leader has turned out to be an etcd member.</summary>
     public bool SendsBatches => Volatile.Read(ref _leaderChangesAtFailedBatch) != progress.LeaderChanges;
 
     /// <summary>Renews leases. Several at once fail unless <see cref="SendsBatches"/> holds.</summary>

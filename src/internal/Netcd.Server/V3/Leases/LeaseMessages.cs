@@ -13,9 +13,9 @@ public static class LeaseMessages
     private const int MillisecondsLeftField = 100; // This and the following are netcd's additions, which etcd skips.
     private const int BatchField = 101;
     private const int SenderField = 102;
-    private const int TermField = 103; // 104 is reserved: netcd 0.5.0 sends it.
+    private const int TermField = 103;
 
-    /// <summary>Encodes a LeaseKeepAliveRequest. An etcd, or a netcd before 0.4.0, renews only the first lease.</summary>
+    /// <summary>Encodes a LeaseKeepAliveRequest. An etcd member renews only the first lease.</summary>
     public static ReadOnlyMemory<byte> WriteRenewRequest(RenewRequest request)
     {
         var output = new ArrayBufferWriter<byte>();

@@ -1,5 +1,6 @@
 using System.Text.Unicode;
 using Netcd.Ctl.CommandLine;
+using Netcd.SharedSource;
 
 namespace Netcd.Ctl.Connections;
 
@@ -76,15 +77,12 @@ internal static class Credentials
     {
         try
         {
-            return TextDecoder.Decode(File.ReadAllBytes(file)).Split(['\r', '\n'], count: 2)[0];
+            return SavedText.Decode(File.ReadAllBytes(file))?.Split(['\r', '\n'], count: 2)[0]
+                ?? throw new CommandException(ExitCode.BadArguments, $"The password can't be read from {file}: {SavedText.NotUtf8}");
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
             throw new CommandException(ExitCode.BadArguments, $"The password can't be read: {problem.Message}");
-        }
-        catch (FormatException problem)
-        {
-            throw new CommandException(ExitCode.BadArguments, $"The password can't be read from {file}: {problem.Message}");
         }
     }
 
@@ -93,8 +91,7 @@ internal static class Credentials
         ? throw new CommandException(ExitCode.BadArguments, $"{name} is not UTF-8. Set it in UTF-8, or use a password file.")
         : call.Variable(name);
 
-    public static string RequireUtf8(string text, string source) => ArgumentBytes.Encode(text) is var bytes && Utf8.IsValid(bytes)
+    public static string RequireUtf8(string text, string source) => Utf8.IsValid(ArgumentBytes.Encode(text))
         ? text
-        : throw new CommandException(
-            ExitCode.BadArguments, $"{source} is not UTF-8; it looks like {TextDecoder.GuessEncoding(bytes)}. Set the terminal to UTF-8.");
+        : throw new CommandException(ExitCode.BadArguments, $"{source} is not UTF-8. Set the terminal to UTF-8.");
 }

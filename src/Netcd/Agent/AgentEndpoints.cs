@@ -3,7 +3,6 @@ using System.Text;
 using Netcd.Client.V3;
 using Netcd.Flags;
 using Netcd.Server.Backup.Agent;
-using Netcd.SharedSource;
 using Netcd.SharedSource.X509;
 using Netcd.Tls;
 
@@ -88,8 +87,7 @@ internal static class AgentEndpoints
 
         if (flags.Get(AgentFlags.PasswordFile) is { Length: > 0 } file)
         {
-            var text = Encoding.UTF8.GetString(TextEncoding.ToUtf8(TlsFile.Read(flags.NameOf(AgentFlags.PasswordFile), file)));
-            return (user, text.Split('\r', '\n')[0]);
+            return (user, TlsFile.ReadText(flags.NameOf(AgentFlags.PasswordFile), file).Split('\r', '\n')[0]);
         }
 
         return user.Split(':', count: 2) is [var name, var secret] ? (name, secret) : (null, null);

@@ -1,4 +1,3 @@
-using System.Text;
 using Netcd.Server.Admission;
 using Netcd.SharedSource;
 
@@ -21,7 +20,8 @@ internal readonly record struct LimitsFileContent(string? Text, string? Problem)
 
             var bytes = new byte[file.Length];
             file.ReadExactly(bytes);
-            return new(Encoding.UTF8.GetString(TextEncoding.ToUtf8(bytes)), Problem: null);
+            var text = SavedText.DecodeLeniently(bytes); // A rule with an invalid byte gets a warning, and the others hold.
+            return text.Contains('\0', StringComparison.Ordinal) ? new(Text: null, SavedText.NotUtf8) : new(text, Problem: null);
         }
         catch (Exception failure) when (failure is FileNotFoundException or DirectoryNotFoundException)
         {

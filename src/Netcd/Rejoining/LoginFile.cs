@@ -30,7 +30,11 @@ internal sealed record LoginFile(string Credentials, string? Warning)
     /// <exception cref="TlsFileException">The file contains no credentials.</exception>
     public static LoginFile Read(string flag, string file)
     {
-        var line = ReadFirstLine(flag, file);
+        // A password is any bytes for etcd, so one in another encoding is passed on.
+        var bytes = TlsFile.Read(flag, file);
+        var line = FirstLineOf(SavedText.Decode(bytes) is { } text ? Encoding.UTF8.GetBytes(text)
+            : bytes.AsSpan().Contains((byte)0) ? throw TlsFile.NotText(flag, file)
+            : bytes);
         return line.IndexOf((byte)':') > 0
             ? new LoginFile(Convert.ToBase64String(line), FindWarning(line))
             : throw new TlsFileException(
@@ -42,19 +46,18 @@ internal sealed record LoginFile(string Credentials, string? Warning)
     /// <exception cref="TlsFileException">The file contains no password that a client could send.</exception>
     public static LoginFile ReadRootPassword(string flag, string file)
     {
-        var line = ReadFirstLine(flag, file);
+        var line = FirstLineOf(Encoding.UTF8.GetBytes(TlsFile.ReadText(flag, file)));
         var problem = line.IsEmpty ? "the file is empty"
             : line.Length > PasswordHash.KeyBytesMax ? $"its first line is longer than {PasswordHash.KeyBytesMax} bytes"
-            : !Utf8.IsValid(line) ? "its first line is not in UTF-8"
             : null;
         return problem is null
             ? new LoginFile(Convert.ToBase64String([.. "root:"u8, .. line]), FindWarning(line))
             : throw new TlsFileException(flag, file, problem, "write root's password there, and nothing else");
     }
 
-    private static ReadOnlySpan<byte> ReadFirstLine(string flag, string file)
+    private static ReadOnlySpan<byte> FirstLineOf(byte[] content)
     {
-        var text = TextEncoding.ToUtf8(TlsFile.Read(flag, file)).AsSpan().TrimStart("\r\n"u8);
+        var text = content.AsSpan().TrimStart("\r\n"u8);
         return text.IndexOfAny((byte)'\r', (byte)'\n') is >= 0 and var end ? text[..end] : text;
     }
 

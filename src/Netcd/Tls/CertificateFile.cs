@@ -55,7 +55,9 @@ internal static class CertificateFile
 
         var (reason, advice) = WrongFileDiagnosis.Diagnose(blocks, file, "certificate") ?? (
             "tls: failed to find any PEM data in certificate input",
-            TlsFile.Read(flag, file).Length == 0 ? "the file is empty: write the certificate to it" : "give certificates in PEM form");
+            blocks.Count > 0 ? "give certificates in PEM form"
+            : TlsFile.Read(flag, file).Length == 0 ? "the file is empty: write the certificate to it"
+            : WrongFileDiagnosis.NoBlock);
         throw new TlsFileException(flag, file, reason, advice);
     }
 

@@ -79,7 +79,9 @@ internal sealed class PrivateKeyFile
         : _keys.Length > 0 ? null
         : CreateError(
             "tls: failed to find PEM block with type ending in \"PRIVATE KEY\" in key input",
-            TlsFile.Read(_flag, _file).Length == 0 ? "the file is empty: write the key to it" : "give the key in PEM form");
+            _blocks.Count > 0 ? "give the key in PEM form"
+            : TlsFile.Read(_flag, _file).Length == 0 ? "the file is empty: write the key to it"
+            : WrongFileDiagnosis.NoBlock);
 
     private static bool IsKey(PemBlock block)
     {

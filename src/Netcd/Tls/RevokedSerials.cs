@@ -30,8 +30,10 @@ internal static class RevokedSerials
         catch (AsnContentException)
         {
             throw new TlsFileException(
-                flag, file, "x509: malformed certificate revocation list", TlsFile.Read(flag, file).Length == 0
-                    ? "the file is empty: write the list to it" : "give lists in PEM or DER form; is the file complete?");
+                flag, file, "x509: malformed certificate revocation list",
+                blocks.Count > 0 ? "give lists in PEM or DER form; is the file complete?"
+                : TlsFile.Read(flag, file).Length == 0 ? "the file is empty: write the list to it"
+                : WrongFileDiagnosis.NoBlock);
         }
     }
 

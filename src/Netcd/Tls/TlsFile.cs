@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Netcd.Flags;
+using Netcd.SharedSource;
 using Netcd.SharedSource.X509;
 
 namespace Netcd.Tls;
@@ -23,6 +24,11 @@ internal static class TlsFile
 
     /// <exception cref="TlsFileException">The file cannot be read. The reason uses Go's wording.</exception>
     public static byte[] Read(string flag, string file) => Read(flag, file, ReadTimeout);
+
+    /// <exception cref="TlsFileException">The file cannot be read, or is no text.</exception>
+    public static string ReadText(string flag, string file) => SavedText.Decode(Read(flag, file)) ?? throw NotText(flag, file);
+
+    public static TlsFileException NotText(string flag, string file) => new(flag, file, "it is not UTF-8", "save it as UTF-8");
 
     /// <inheritdoc cref="Read(string, string)"/>
     public static IReadOnlyList<PemBlock> ReadBlocks(string flag, string file) => PemBlock.Read(Read(flag, file));

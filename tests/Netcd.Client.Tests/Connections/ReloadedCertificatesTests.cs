@@ -48,7 +48,6 @@ public sealed class ReloadedCertificatesTests : IDisposable
     [Theory]
     [InlineData("der")]
     [InlineData("utf16")]
-    [InlineData("base64")]
     public void One_file_may_hold_everything_in_any_order_and_in_the_forms_that_a_member_takes(string form)
     {
         var (file, other) = (_folder.Child("all"), _folder.Authority.Issue("other"));
@@ -57,8 +56,7 @@ public sealed class ReloadedCertificatesTests : IDisposable
         File.WriteAllBytes(file, form switch
         {
             "der" => [.. texts.SelectMany(text => Convert.FromBase64String(text[PemEncoding.Find(text).Base64Data]))],
-            "utf16" => Encoding.Unicode.GetBytes(string.Join('\n', texts)),
-            _ => Encoding.ASCII.GetBytes(Convert.ToBase64String(Encoding.ASCII.GetBytes(string.Join('\n', texts)))),
+            _ => [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(string.Join('\n', texts))],
         });
 
         var options = new NetcdClientOptions().WithCaFile(file).WithCertificateFiles(file, file);
@@ -66,6 +64,16 @@ public sealed class ReloadedCertificatesTests : IDisposable
         Assert.Equal(("CN=good", true), (options.Certificate!.Subject, options.Certificate.HasPrivateKey));
         Assert.Equal(["CN=ca"], options.Intermediates!.Select(one => one.Subject));
         Assert.Equal(2, options.Authorities!.Count);
+    }
+
+    [Fact]
+    public void A_file_in_Base64_is_refused_with_the_cause()
+    {
+        File.WriteAllText(_folder.Authority.File, Convert.ToBase64String(File.ReadAllBytes(_folder.Authority.File)));
+
+        var refusal = Assert.Throws<FormatException>(() => new NetcdClientOptions().WithCaFile(_folder.Authority.File));
+
+        Assert.Contains("has no PEM block: save it as UTF-8, and decode any Base64", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

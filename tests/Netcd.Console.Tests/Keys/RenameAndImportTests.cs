@@ -93,8 +93,8 @@ public sealed class RenameAndImportTests(BrowserFixture browser)
     [Theory]
     [InlineData("{\"../../auth/enable\": \"\"}", "No key can be called . or ..")] // A browser would resolve it to another API path.
     [InlineData("{\"colour/dark\": \"x\"}", "A key conflicts with a directory")]
-    [InlineData("{\"a\": \"gr\u00fcn, gr\u00f6\u00dfe\"}", "it looks like Windows-1252")]
-    [InlineData("{\"a\": \"\u00c5\u00e4\u00d6\u00c3\"}", "it looks like GBK")]
+    [InlineData("{\"a\": \"gr\u00fcn, gr\u00f6\u00dfe\"}", "The file is not UTF-8. Save it as UTF-8.")]
+    [InlineData("{\0}\0", "The file is not UTF-8. Save it as UTF-8.")] // UTF-16 without a mark.
     [InlineData("{\"Cache\": {\"ttl\": 5}}", "Key Cache is ambiguous: it has a ttl and no value. Write Cache/ttl")]
     [InlineData("{\"Log\": {\"dir\": \"/var/log\"}}", "Key Log: dir is not understood")]
     public Task An_invalid_import_file_is_rejected_by_the_dry_run(string file, string reason) => browser.VisitAsync(async session =>

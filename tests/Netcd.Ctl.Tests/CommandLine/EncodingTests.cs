@@ -18,31 +18,18 @@ public sealed class EncodingTests : IDisposable
     }
 
     [Theory]
-    [InlineData("utf-8")]
-    [InlineData("utf-16")]
-    [InlineData("utf-16BE")]
-    [InlineData("utf-32")]
-    public void Unicode_with_a_byte_order_mark_is_decoded(string name)
-    {
-        const string Text = "grün 配置 😀 \ufffd";
-        var encoding = Encoding.GetEncoding(name);
-
-        Assert.Equal(Text, TextDecoder.Decode([.. encoding.Preamble, .. encoding.GetBytes(Text)]));
-    }
-
-    [Theory]
-    [InlineData(1252, "{\n\"a\": \"grün\"}", "line 2 is not UTF-8; it looks like Windows-1252")]
-    [InlineData(1252, "{\"Größe\": \"1\"}", "line 1 is not UTF-8; it looks like Windows-1252")]
-    [InlineData(936, "{\"a\": \"配置\"}", "line 1 is not UTF-8; it looks like GBK")]
-    [InlineData(1200, "{\"a\": \"1\"}", "it is not UTF-8; it looks like UTF-16LE")]
-    public async Task Import_refuses_another_encoding_and_names_it(int codePage, string text, string reason)
+    [InlineData(1252, "{\n\"a\": \"grün\"}")]
+    [InlineData(1251, "{\"a\": \"Привет\"}")]
+    [InlineData(932, "{\"a\": \"設定\"}")]
+    [InlineData(1200, "{\"a\": \"1\"}")] // UTF-16 without a mark.
+    public async Task Import_refuses_another_encoding_and_guesses_none(int codePage, string text)
     {
         var file = Write((CodePagesEncodingProvider.Instance.GetEncoding(codePage) ?? Encoding.Unicode).GetBytes(text));
 
         var refused = await Netcdctl.RunV2AtAsync(_member.Url, "import", file);
 
         Assert.Equal(1, refused.ExitCode);
-        Assert.StartsWith($"{file} can't be imported: {reason}", refused.Errors, StringComparison.Ordinal);
+        Assert.Equal($"{file} can't be imported: it is not UTF-8; save it as UTF-8", refused.Errors.TrimEnd());
     }
 
     [Theory]
@@ -61,7 +48,7 @@ public sealed class EncodingTests : IDisposable
         var refused = await Netcdctl.RunAtAsync(_member.Url, [.. arguments]);
 
         Assert.Equal(1, refused.ExitCode);
-        Assert.Contains("is not UTF-8; it looks like Windows-1252", refused.Errors, StringComparison.Ordinal);
+        Assert.Contains("is not UTF-8", refused.Errors, StringComparison.Ordinal);
     }
 
     private string Write(byte[] content)

@@ -157,7 +157,7 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData("ETCDCTL_PASSWORD=$(printf 'gr\\374n')", "ETCDCTL_PASSWORD is not UTF-8")]
-    [InlineData("printf 'gr\\374n\\n' |", "The password is not UTF-8; it looks like Windows-1252")]
+    [InlineData("printf 'gr\\374n\\n' |", "The password is not UTF-8. Set the terminal to UTF-8.")]
     public async Task A_password_that_is_not_UTF_8_is_refused(string source, string reason)
     {
         var run = await NetcdctlProcess.ShellAsync($"{source} {Ctl} --username root get /a");

@@ -54,6 +54,16 @@ public sealed class LoginFileTests : IDisposable
         Assert.Equal("its first line is not in UTF-8: save it as UTF-8", login.Warning);
     }
 
+    [Fact]
+    public void UTF_16_without_a_mark_is_no_password()
+    {
+        File.WriteAllBytes(Path, Encoding.Unicode.GetBytes("root:secret\n"));
+
+        var expected = $"--f: {Path}: it is not UTF-8 (save it as UTF-8)";
+        Assert.Equal(expected, Assert.Throws<TlsFileException>(() => LoginFile.Read("--f", Path)).Message);
+        Assert.Equal(expected, Assert.Throws<TlsFileException>(() => LoginFile.ReadRootPassword("--f", Path)).Message);
+    }
+
     [Theory]
     [InlineData("", "the file is empty")]
     [InlineData("secret\n", "its first line is not name:password")]

@@ -24,7 +24,7 @@ public sealed class SavedFileTests : IDisposable
 
     /// <summary>The ways in which a text file may be saved.</summary>
     public static TheoryData<string> Forms =>
-        ["bom", "utf16", "utf16be", "utf16 without a mark", "utf32", "crlf", "cr", "remarks", "indented", "one line", "escaped", "base64"];
+        ["bom", "utf16", "utf16be", "utf32", "crlf", "cr", "remarks", "latin1 remarks", "indented", "one line"];
 
     public void Dispose() => _tls.Dispose();
 
@@ -37,6 +37,25 @@ public sealed class SavedFileTests : IDisposable
         }
 
         Assert.Empty(Problems("--trusted-ca-file", _tls.Authority.File));
+    }
+
+    [Theory]
+    [InlineData("utf16 without a mark")]
+    [InlineData("escaped")]
+    [InlineData("base64")]
+    public void A_file_that_is_still_encoded_is_refused_with_the_cause(string form)
+    {
+        foreach (var file in new[] { _tls.Good.KeyFile, _tls.Authority.File })
+        {
+            var saved = File.ReadAllText(file);
+            File.WriteAllBytes(file, Encode(saved, form));
+
+            Assert.EndsWith(
+                @"(the file has no PEM block: save it as UTF-8, and decode any Base64 or \n first)",
+                Assert.Single(Problems("--trusted-ca-file", _tls.Authority.File)), StringComparison.Ordinal);
+
+            File.WriteAllText(file, saved);
+        }
     }
 
     [Theory]
@@ -256,6 +275,7 @@ public sealed class SavedFileTests : IDisposable
         "crlf" => Encoding.UTF8.GetBytes(text.ReplaceLineEndings("\r\n")),
         "cr" => Encoding.UTF8.GetBytes(text.ReplaceLineEndings("\r")),
         "remarks" => Encoding.UTF8.GetBytes($"Für Server 1, with -----BEGIN CERTIFICATE----- below:\n{text}and after\n"),
+        "latin1 remarks" => Encoding.Latin1.GetBytes($"Für Server 1:\n{text}"),
         "indented" => Encoding.UTF8.GetBytes("    " + text.ReplaceLineEndings("\n    ")),
         "one line" => Encoding.UTF8.GetBytes(text.ReplaceLineEndings(" ")),
         "escaped" => Encoding.UTF8.GetBytes($"\"{text.ReplaceLineEndings("\\n")}\""),

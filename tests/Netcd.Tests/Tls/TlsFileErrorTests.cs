@@ -8,6 +8,8 @@ namespace Netcd.Tests.Tls;
 /// <summary>An unusable certificate gets a message that names the flag, the file and the reason.</summary>
 public sealed class TlsFileErrorTests : IDisposable
 {
+    private const string NoBlock = "the file has no PEM block: save it as UTF-8, and decode any Base64 or \\n first";
+
     private readonly CertificateFolder _tls = new();
 
     public void Dispose() => _tls.Dispose();
@@ -153,7 +155,7 @@ public sealed class TlsFileErrorTests : IDisposable
 
     [Theory]
     [InlineData("", "tls: failed to find any PEM data in certificate input (the file is empty: write the certificate to it)")]
-    [InlineData("no PEM", "tls: failed to find any PEM data in certificate input (give certificates in PEM form)")]
+    [InlineData("no PEM", $"tls: failed to find any PEM data in certificate input ({NoBlock})")]
     [InlineData(
         "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n",
         "x509: malformed certificate (give certificates in PEM form; is the file complete?)")]
@@ -184,7 +186,7 @@ public sealed class TlsFileErrorTests : IDisposable
     [Theory]
     [InlineData(
         "no PEM",
-        "tls: failed to find PEM block with type ending in \"PRIVATE KEY\" in key input (give the key in PEM form)")]
+        $"tls: failed to find PEM block with type ending in \"PRIVATE KEY\" in key input ({NoBlock})")]
     [InlineData(
         "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n",
         "tls: failed to parse private key (give an RSA or ECDSA key; the certificate has one of ECC)")]
@@ -197,7 +199,7 @@ public sealed class TlsFileErrorTests : IDisposable
 
     [Theory]
     [InlineData("", "the file is empty: write the list to it")]
-    [InlineData("nothing", "give lists in PEM or DER form; is the file complete?")]
+    [InlineData("nothing", NoBlock)]
     public void A_malformed_CRL_is_reported(string text, string advice)
     {
         var file = _tls.Child("x.crl");

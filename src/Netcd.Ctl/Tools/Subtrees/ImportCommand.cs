@@ -5,6 +5,7 @@ using Netcd.Ctl.Output;
 using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.V2.Keys;
+using Netcd.SharedSource;
 
 namespace Netcd.Ctl.Tools.Subtrees;
 
@@ -159,7 +160,7 @@ internal static class ImportCommand
             using var input = file == "-" ? call.Console.Input : File.OpenRead(file);
             using var content = new MemoryStream();
             await input.CopyToAsync(content);
-            return SubtreeFile.Read(file, TextDecoder.Decode(content.GetBuffer().AsSpan(0, (int)content.Length)), isV3);
+            return SubtreeFile.Read(file, SavedText.Decode(content.ToArray()) ?? throw new FormatException(SavedText.NotUtf8), isV3);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or FormatException)
         {

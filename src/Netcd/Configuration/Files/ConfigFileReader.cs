@@ -1,7 +1,5 @@
 using System.Globalization;
-using System.Text;
 using Netcd.Flags;
-using Netcd.SharedSource;
 using Netcd.Tls;
 
 namespace Netcd.Configuration.Files;
@@ -12,8 +10,6 @@ namespace Netcd.Configuration.Files;
 /// </summary>
 internal sealed class ConfigFileReader
 {
-    private const char ReplacementCharacter = '\uFFFD';
-
     private readonly ConfigFile _file;
 
     private ConfigFileReader(ConfigFile file) => _file = file;
@@ -33,7 +29,7 @@ internal sealed class ConfigFileReader
 
         try
         {
-            reader.ReadText(Encoding.UTF8.GetString(TextEncoding.ToUtf8(TlsFile.Read(flag, path))));
+            reader.ReadText(TlsFile.ReadText(flag, path));
         }
         catch (TlsFileException failure)
         {
@@ -110,9 +106,7 @@ internal sealed class ConfigFileReader
         }
 
         var (text, problem) = TextOf(key.Flag, entry.Value);
-        problem ??= text is null ? null
-            : text.Contains(ReplacementCharacter, StringComparison.Ordinal) ? "the value is not in UTF-8 (save the file as UTF-8)"
-            : key.Flag.Validate(text);
+        problem ??= text is null ? null : key.Flag.Validate(text);
         if (problem is not null)
         {
             var shown = text is null || key.Flag.IsSecret ? "" : $" \"{StrayText.Sanitize(text)}\"";

@@ -37,7 +37,8 @@ internal sealed class PemFile(string path, byte[] content, bool isPipe)
             return certificates.Count > 0
                 ? new MarkedCas(certificates, TrustMarks.ListDistrusted(TrustMarks.ListMarked(Blocks)))
                 : throw new CryptographicException(
-                    Blocks.Any(static block => block.Label.EndsWith("CERTIFICATE", StringComparison.Ordinal))
+                    Blocks.Count == 0 && Content.Length > 0 ? WrongFileDiagnosis.NoBlock
+                    : Blocks.Any(static block => block.Label.EndsWith("CERTIFICATE", StringComparison.Ordinal))
                         ? "it holds no complete certificate with the label CERTIFICATE"
                         : Format(WrongFileDiagnosis.Diagnose(Blocks, path, "certificate")) ?? "it holds no certificate in PEM or DER form");
         }
@@ -49,7 +50,9 @@ internal sealed class PemFile(string path, byte[] content, bool isPipe)
 
     /// <summary>Says why no certificate has found its key in this file.</summary>
     public string ExplainMissingKey() => Format(WrongFileDiagnosis.DiagnoseKeys(Blocks, path))
-        ?? (PrivateKeys.ListIn(Blocks).Length > 0 ? "tls: private key does not match public key" : "tls: failed to parse private key");
+        ?? (PrivateKeys.ListIn(Blocks).Length > 0 ? "tls: private key does not match public key"
+            : Blocks.Count == 0 && Content.Length > 0 ? $"tls: failed to parse private key ({WrongFileDiagnosis.NoBlock})"
+            : "tls: failed to parse private key");
 
     private static string? Format((string Reason, string Advice)? diagnosis) =>
         diagnosis is var (reason, advice) ? $"{reason} ({advice})" : null;

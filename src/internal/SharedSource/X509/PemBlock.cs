@@ -1,5 +1,4 @@
 using System.Formats.Asn1;
-using System.Text;
 
 namespace Netcd.SharedSource.X509;
 
@@ -19,33 +18,25 @@ internal sealed record PemBlock(string Label, byte[]? Data, bool IsEncrypted = f
     public bool IsDer { get; private init; }
 
     /// <summary>Reads all blocks, in order. Ignores any text around them.</summary>
-    public static IReadOnlyList<PemBlock> Read(byte[] content) => ReadUtf8(TextEncoding.ToUtf8(content));
-
-    private static List<PemBlock> ReadUtf8(byte[] bytes)
+    public static IReadOnlyList<PemBlock> Read(byte[] content)
     {
-        var text = Encoding.Latin1.GetString(bytes);
+        var text = SavedText.DecodeLeniently(content);
         if (text.Contains(Begin, StringComparison.Ordinal))
         {
-            return ReadPem(Unescape(DropComments(HasLines(text) ? text : Unescape(text))));
+            // With \n in place of its line breaks, as in JSON, a file is not cut off: it is no PEM.
+            var blocks = ReadPem(DropComments(text));
+            return blocks.TrueForAll(static block => block.Data is null) && text.Contains($@"{Dashes}\", StringComparison.Ordinal)
+                ? []
+                : blocks;
         }
 
         // The tag is also the character "0", so look for a byte that no text has: a long length, or the start of a short key.
-        if (bytes is [SequenceTag, > 0x7F, ..] or [SequenceTag, _, IntegerTag, ..] or [SequenceTag, _, SequenceTag, _, OidTag, ..])
-        {
-            return ReadDer(bytes);
-        }
-
-        var decoded = new byte[text.Length]; // Try Base64: a Kubernetes secret as kubectl prints it.
-        return Convert.TryFromBase64String(text, decoded, out var length) && length > 0 && text.Length > length
-            ? ReadUtf8(decoded[..length])
+        return content is [SequenceTag, > 0x7F, ..] or [SequenceTag, _, IntegerTag, ..] or [SequenceTag, _, SequenceTag, _, OidTag, ..]
+            ? ReadDer(content)
             : [];
     }
 
     private static bool HasLines(string text) => text.AsSpan().Trim().ContainsAny('\r', '\n');
-
-    /// <summary>Text from JSON or variables often has escaped line breaks, which cannot occur in Base64.</summary>
-    private static string Unescape(string text) =>
-        text.Replace("\\r", "\r", StringComparison.Ordinal).Replace("\\n", "\n", StringComparison.Ordinal);
 
     /// <summary>As in Go, a # before its first line takes a CA out of a bundle.</summary>
     private static string DropComments(string text) =>

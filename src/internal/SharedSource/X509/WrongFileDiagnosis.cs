@@ -3,6 +3,9 @@ namespace Netcd.SharedSource.X509;
 /// <summary>Explains what a file contains instead of what its flag needs, and how to fix it.</summary>
 internal static class WrongFileDiagnosis
 {
+    /// <summary>The advice for a file without any block.</summary>
+    public const string NoBlock = @"the file has no PEM block: save it as UTF-8, and decode any Base64 or \n first";
+
     /// <summary>Explains why a file has no usable private key. Returns null if its blocks do not show that.</summary>
     public static (string Reason, string Advice)? DiagnoseKeys(IReadOnlyList<PemBlock> blocks, string file) =>
         PrivateKeys.ListIn(blocks) switch

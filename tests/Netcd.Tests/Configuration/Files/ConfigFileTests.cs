@@ -222,7 +222,6 @@ public sealed class ConfigFileTests : IDisposable
     {
         { "UTF-8 with a mark", [.. Encoding.UTF8.Preamble, .. "name: é\r\n"u8] },
         { "UTF-16", [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes("name: é\r\n")] },
-        { "UTF-16 without a mark", Encoding.Unicode.GetBytes("name: é\r\n") },
     };
 
     [Theory, MemberData(nameof(Encodings))]
@@ -234,14 +233,16 @@ public sealed class ConfigFileTests : IDisposable
         Assert.True("name=é" == SetBy(ConfigFileReader.Read(path, "--config-file")), encoding);
     }
 
-    [Fact]
-    public void Invalid_UTF8_is_an_error_only_in_values()
+    [Theory]
+    [InlineData("latin1")]
+    [InlineData("utf-16")]
+    public void Another_encoding_without_a_mark_is_refused(string encoding)
     {
         var path = _directory.Child("etcd.yml");
-        File.WriteAllBytes(path, Encoding.Latin1.GetBytes("# é\ndata-dir: /é\n"));
+        File.WriteAllBytes(path, Encoding.GetEncoding(encoding).GetBytes("data-dir: /é\n"));
 
         Assert.Equal(
-            ["FILE:2: invalid value \"/\uFFFD\" for data-dir: the value is not in UTF-8 (save the file as UTF-8)"],
+            ["--config-file: FILE: it is not UTF-8 (save it as UTF-8)"],
             ConfigFileReader.Read(path, "--config-file").Problems.Select(MaskPath));
     }
 

@@ -174,7 +174,7 @@ export default {
   importHint: 'JSON or YAML, as the export or netcdctl writes it.',
   into: 'Into',
   fileNoObject: 'The file holds no object with keys and values.',
-  fileNotUtf8: 'The file is not UTF-8; it looks like {encoding}. Save it as UTF-8.',
+  fileNotUtf8: 'The file is not UTF-8. Save it as UTF-8.',
   fileAmbiguous: 'Key {key} is ambiguous: it has no value. Write "" for an empty key, or add "dir": true for a directory.',
   fileAmbiguousTtl: 'Key {key} is ambiguous: it has a ttl and no value. Write {key}/ttl for a setting named ttl, '
     + 'or add "value" or "dir": true for a key or directory that expires.',

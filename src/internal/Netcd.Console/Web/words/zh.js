@@ -166,7 +166,7 @@ export default {
   importHint: '由导出功能或 netcdctl 生成的 JSON 或 YAML 文件。',
   into: '导入到',
   fileNoObject: '文件中没有包含键和值的对象。',
-  fileNotUtf8: '文件不是 UTF-8 编码，看起来是 {encoding}。请另存为 UTF-8。',
+  fileNotUtf8: '文件不是 UTF-8 编码。请另存为 UTF-8。',
   fileAmbiguous: '键 {key} 有歧义：它没有值。空键请写 ""，目录请加上 "dir": true。',
   fileAmbiguousTtl: '键 {key} 有歧义：它有 ttl 但没有值。名为 ttl 的配置项请写成 {key}/ttl；会过期的键或目录请加上 "value" 或 "dir": true。',
   fileBadEntry: '键 {key}：无法识别 {field}。键的内容是一个值，或包含 value、ttl 和 dir 的对象。',

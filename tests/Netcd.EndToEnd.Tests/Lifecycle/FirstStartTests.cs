@@ -26,6 +26,17 @@ public sealed class FirstStartTests : IDisposable
         Assert.Equal("READY=1", Encoding.ASCII.GetString(received, 0, await socket.ReceiveAsync(received)));
     }
 
+    /// <summary>It would add megabytes to an idle member (decision 9).</summary>
+    [Fact]
+    public async Task A_member_without_TLS_or_passwords_loads_no_OpenSSL()
+    {
+        using var server = await ServerProcess.StartAsync(TestServers.Netcd, Options());
+
+        Assert.Equal(201, (await server.SendAsync(RawRequest.WithForm("PUT", "/v2/keys/a", "value=1"))).Status);
+
+        Assert.DoesNotContain("libcrypto", await File.ReadAllTextAsync($"/proc/{server.Id}/maps"), StringComparison.Ordinal);
+    }
+
     /// <summary>Also on a restart, where the WAL is found through a different path.</summary>
     [Fact]
     public async Task The_data_directory_may_contain_other_files_and_the_WAL_directory()

@@ -25,11 +25,11 @@ public sealed class PasswordAuthenticator
     private readonly KnownLogins _known;
     private readonly long[] _counts = new long[Enum.GetValues<LoginStatus>().Length];
 
-    /// <summary>Derives the digest keys for unknown user names.</summary>
-    private readonly DigestKey _dummyKey = new();
+    /// <summary>Derives the digest keys for unknown user names. Both dummies are lazy, since random bytes load OpenSSL.</summary>
+    private readonly Lazy<DigestKey> _dummyKey = new(static () => new DigestKey());
 
     /// <summary>A dummy hash, so that an unknown name takes as long to check as a real one.</summary>
-    private readonly string _dummyHash = PasswordHash.CreateDummy();
+    private readonly Lazy<string> _dummyHash = new(PasswordHash.CreateDummy);
 
     public PasswordAuthenticator(IUserDirectory records, IMemberThreads threads, TimeProvider time)
         : this(records, threads, time, threadsMax: Math.Max(Environment.ProcessorCount / 2, 1), PasswordHash.Verify)
@@ -66,7 +66,7 @@ public sealed class PasswordAuthenticator
     {
         Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
         var record = _records.FindUser(name);
-        (record?.Key ?? _dummyKey.DeriveFor(name)).ComputeDigest(password, digest);
+        (record?.Key ?? _dummyKey.Value.DeriveFor(name)).ComputeDigest(password, digest);
         var from = origin(request);
         var now = _time.GetTimestamp();
         var cached = record?.MatchesDigest(digest, _time, now, PasswordDigestCache.AgeMax) == true ? record : null;
@@ -80,7 +80,7 @@ public sealed class PasswordAuthenticator
         }
 
         var isKnown = record is not null && _known.Contains(record.User.Name, from);
-        var hash = record?.User.PasswordHash ?? _dummyHash;
+        var hash = record?.User.PasswordHash ?? _dummyHash.Value;
         var ownName = name.ToArray();
         var onMatch = CacheWhenCalled(ownName, record, digest.ToArray());
         if (_queue.VerifyAsync(from, isKnown, digest, password, hash, onMatch, aborted(request)) is { } verifying)

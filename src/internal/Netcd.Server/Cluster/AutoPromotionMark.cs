@@ -13,7 +13,7 @@ public static class AutoPromotionMark
         var lower = id.Value & LowerBits;
         var bytes = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64BigEndian(bytes, lower);
-        return new MemberId((Sha1Prefix.Compute(bytes) & ~LowerBits) | lower);
+        return new MemberId((IdentityHash.Compute(bytes) & ~LowerBits) | lower);
     }
 
     public static bool IsOn(MemberId id) => ApplyTo(id) == id;

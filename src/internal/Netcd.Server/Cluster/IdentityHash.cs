@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using Netcd.Raft;
+using Org.BouncyCastle.Crypto.Digests;
 
 namespace Netcd.Server.Cluster;
 
@@ -10,7 +11,7 @@ public static class IdentityHash
 {
     /// <summary>The ID of an initial member. All members compute the same one independently.</summary>
     public static MemberId OfInitialMember(IEnumerable<string> peerUrls, string clusterToken) =>
-        new(Sha1Prefix.Compute(Encoding.UTF8.GetBytes(string.Concat(peerUrls.Order(StringComparer.Ordinal)) + clusterToken)));
+        new(Compute(Encoding.UTF8.GetBytes(string.Concat(peerUrls.Order(StringComparer.Ordinal)) + clusterToken)));
 
     /// <summary>The ID of a member added later. It depends on the time, since a removed ID cannot be used again.</summary>
     public static MemberId OfAddedMember(IEnumerable<string> peerUrls, DateTimeOffset now) =>
@@ -26,6 +27,16 @@ public static class IdentityHash
             BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(i * sizeof(ulong)), members[i]);
         }
 
-        return new ClusterId(Sha1Prefix.Compute(bytes));
+        return new ClusterId(Compute(bytes));
+    }
+
+    /// <summary>The framework's SHA-1 would load OpenSSL, for which a member without TLS or passwords has no other use.</summary>
+    internal static ulong Compute(ReadOnlySpan<byte> bytes)
+    {
+        var sha1 = new Sha1Digest();
+        Span<byte> hash = stackalloc byte[sha1.GetDigestSize()];
+        sha1.BlockUpdate(bytes);
+        sha1.DoFinal(hash);
+        return BinaryPrimitives.ReadUInt64BigEndian(hash);
     }
 }

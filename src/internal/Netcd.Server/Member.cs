@@ -392,23 +392,31 @@ public sealed class Member : IAsyncDisposable
 
     /// <summary>Reads the status of all members as this one sees it. The leader knows the most.</summary>
     /// <remarks>A member whose driver is busy responds after a second, without the members' progress.</remarks>
-    public async Task<ClusterStatus> ReadStatusAsync() => await _status.ReadAsync() with
+    public async Task<ClusterStatus> ReadStatusAsync()
     {
-        Version = Build.Version,
-        Backup = BackupAnnouncement,
-        BackupIndex = BackupIndex,
-        IsStateDamaged = IsStateDamaged,
-        LastEntry = LastEntry,
-        History = History.Own,
-        HasRunBefore = HasRunBefore,
-        RestoredFrom = RestoredFrom,
-        HasHadRoom = V3.AutoDisarm.HasHadRoom,
-        Settings = Settings,
-        StateSamples = V3.IsKept ? StateSample.Format(V3.Sampler.Read()) : null,
-    };
+        var status = await _status.ReadAsync();
+        var last = LastEntry;
+        return status with
+        {
+            Version = Build.Version,
+            Backup = BackupAnnouncement,
+            BackupIndex = BackupIndex,
+            IsStateDamaged = IsStateDamaged,
+            LastTerm = last?.Term,
+            LastIndex = last?.Index,
+            HistoryText = History.Own.ToString(),
+            HasRunBefore = HasRunBefore,
+            RestoredFrom = RestoredFrom.Count > 0 ? string.Join(',', RestoredFrom) : null,
+            HasHadRoom = V3.AutoDisarm.HasHadRoom,
+            SettingValues = Settings.Values,
+            StateSamples = V3.IsKept ? StateSample.Format(V3.Sampler.Read()) : null,
+            SendsRepairs = true,
+        };
+    }
 
-    /// <summary>Fetches the leader's cluster status as JSON. Returns null if this member is the leader or no leader responds.</summary>
-    public Task<byte[]?> FetchLeaderStatusAsync(CancellationToken cancellationToken) => _status.FetchFromLeaderAsync(cancellationToken);
+    /// <summary>Fetches the leader's cluster status. Returns null if this member is the leader or no leader responds.</summary>
+    public Task<ClusterStatus?> FetchLeaderStatusAsync(CancellationToken cancellationToken) =>
+        _status.FetchFromLeaderAsync(cancellationToken);
 
     /// <summary>
     /// Whether there is a leader, writes are accepted, and this member makes progress within <paramref name="timeout"/>. A learner is

@@ -141,6 +141,11 @@ public sealed class MembersEndpointTests
         Assert.Contains(
             """["http://127.0.0.1:24380"],"role":"voter","isLeader":true,"started":true,""", response.Body);
         Assert.Contains("\"state\":null,\"reachableSince\":\"2026-11-20T18:13:00.000Z\"}", response.Body);
+
+        // The last release reads these by their presence, whatever their values.
+        Assert.Contains("\"sendsRepairs\":true", response.Body);
+        Assert.Matches("\"version\":\"[^\"]+\",\"historyId\":", response.Body);
+        Assert.DoesNotMatch("stateDamaged|hasRunBefore|v3Room|backup[\"I]|restoredFrom", response.Body);
         Assert.Equal(405, (await server.SendAsync("POST", "/netcd/members")).Status);
         Assert.Equal(404, (await server.GetAsync("/netcd/members/")).Status);
     }

@@ -39,13 +39,13 @@ public sealed class AbandonedRequestTests
         {
             var number = Interlocked.Increment(ref requestCount);
             await resumed.Task;
-            return Encoding.UTF8.GetBytes($"{number}");
+            return Encoding.UTF8.GetBytes($$"""{"term":{{number}}}""");
         };
 
         var calls = Enumerable.Range(0, 100).Select(_ => follower.FetchLeaderStatusAsync(CancellationToken.None)).ToList();
         resumed.SetResult();
 
         var responses = await Task.WhenAll(calls);
-        Assert.Equal(["1", .. Enumerable.Repeat("2", 99)], responses.Select(static json => Encoding.UTF8.GetString(json!)));
+        Assert.Equal([1, .. Enumerable.Repeat(2UL, 99)], responses.Select(static status => status!.Term));
     }
 }

@@ -2,7 +2,6 @@ using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Raft.Roles;
 using Netcd.Server.Cluster;
-using Netcd.Server.Membership;
 using Netcd.Server.Options;
 using Netcd.TestKit.Network;
 
@@ -477,7 +476,7 @@ public class LearnerTests
     private static MembershipFailure FailureOf(MembershipResult result) => Assert.IsType<MembershipResult.Failed>(result).Failure;
 
     private static IEnumerable<MemberStatus> RowsOf(ClusterStatus status, MemberRecord member) =>
-        status.Members.Where(row => row.Member.Id == member.Id);
+        status.Members.Where(row => row.Id == $"{member.Id}");
 
     private static Task<MembershipResult> AddAsync(RunningCluster cluster, Member through, string url) =>
         cluster.TickUntilDoneAsync(through.Changes.AddAsync([url], isForced: false, CancellationToken.None).AsTask());

@@ -10,11 +10,11 @@ namespace Netcd.Server.Tests.Repair;
 /// <summary>Decision 72 as a table. Member 1 is the damaged one.</summary>
 public sealed class RepairTableTests
 {
-    private const NetcdPeerStatus? Etcd = null;
+    private const ClusterStatus? Etcd = null;
 
-    private static readonly NetcdPeerStatus Intact = new(KeepsV3: true, EtcdRelease: null, HasHistoryField: true) { CommitIndex = 100 };
+    private static readonly ClusterStatus Intact = new() { V3Revision = 1, HistoryText = "0-0", CommitIndex = 100 };
 
-    private static readonly NetcdPeerStatus Damaged = Intact with { IsStateDamaged = true };
+    private static readonly ClusterStatus Damaged = Intact with { IsStateDamaged = true };
     private static readonly RepairFindings Running = new() { IsRunning = true, NeedsState = true };
     private static readonly RepairFindings LostState = new() { LogStart = 50, IsOverdue = true };
     private static readonly RepairFindings LostLog = new() { IsOverdue = true };
@@ -65,7 +65,7 @@ public sealed class RepairTableTests
     private static RepairPeers AsLearner(RepairPeers peers) =>
         peers with { Members = peers.Members.SetItem(0, peers.Members[0] with { IsLearner = true }) };
 
-    private static RepairPeers Among(int voters, params NetcdPeerStatus?[] running)
+    private static RepairPeers Among(int voters, params ClusterStatus?[] running)
     {
         MemberRecord[] members =
             [.. Enumerable.Range(1, voters).Select(static id => new MemberRecord { Id = new MemberId((ulong)id), PeerUrls = [$"{id}"] })];

@@ -1,7 +1,6 @@
-using System.Buffers;
 using System.Text;
+using System.Text.Json.Serialization;
 using Netcd.Api.V2.Auth;
-using Netcd.GoText;
 using Netcd.Http;
 using Netcd.Http.Forms;
 using Netcd.Server;
@@ -26,19 +25,14 @@ internal sealed class UsageEndpoint(Member member, RootPageGuard guard, bool ser
         if (prefix is not null)
         {
             var room = await member.Prefixes.ReadRoomAsync(prefix, CancellationToken.None);
-            exchange.AddHeader("Content-Type"u8, "application/json"u8);
-            Write(exchange.Body, "{\"quotas\":["u8, room);
-            exchange.Body.Write("]}\n"u8);
+            JsonPage.Write(exchange, new UsagePage(V2: null, V3: null, room, OnlyLogs: false), PageJson.Default.UsagePage);
             return;
         }
 
         var largest = await member.LargestPrefixes.FindAsync();
         var quotas = await member.Prefixes.ReadUsageAsync(CancellationToken.None);
-        exchange.AddHeader("Content-Type"u8, "application/json"u8);
-        Write(exchange.Body, "{\"v2\":["u8, servesV2 ? largest.V2 : []);
-        Write(exchange.Body, "],\"v3\":["u8, member.V3.IsServed ? largest.V3 : []);
-        Write(exchange.Body, "],\"quotas\":["u8, quotas);
-        exchange.Body.Write(member.Prefixes.OnlyLogs ? "],\"onlyLogs\":true}\n"u8 : "]}\n"u8);
+        var page = new UsagePage(servesV2 ? largest.V2 : [], member.V3.IsServed ? largest.V3 : [], quotas, member.Prefixes.OnlyLogs);
+        JsonPage.Write(exchange, page, PageJson.Default.UsagePage);
     }
 
     private static string? ReadPrefix(ReadOnlySpan<byte> query)
@@ -48,45 +42,10 @@ internal sealed class UsageEndpoint(Member member, RootPageGuard guard, bool ser
             ? Encoding.UTF8.GetString(reader.Value)
             : null;
     }
-
-    private static void Write(IBufferWriter<byte> output, ReadOnlySpan<byte> start, IReadOnlyList<MeasuredPrefix> prefixes)
-    {
-        var json = new GoJsonWriter(output);
-        json.Raw(start);
-        var separator = ""u8;
-        foreach (var usage in prefixes)
-        {
-            json.Raw(separator);
-            separator = ","u8;
-            json.Raw("{\"prefix\":"u8);
-            json.Text(usage.Prefix);
-            json.Raw(",\"keys\":"u8);
-            json.Number(usage.Keys);
-            json.Raw(",\"bytes\":"u8);
-            json.Number(usage.Bytes);
-            json.Raw(",\"historyBytes\":"u8);
-            json.Number(usage.HistoryBytes);
-            if (usage.ReclaimableBytes > 0)
-            {
-                json.Raw(",\"reclaimableBytes\":"u8);
-                json.Number(usage.ReclaimableBytes);
-            }
-
-            if (usage.KeysMax is { } keysMax)
-            {
-                json.Raw(",\"limitKeys\":"u8);
-                json.Number(keysMax);
-            }
-
-            if (usage.BytesMax is { } bytesMax)
-            {
-                json.Raw(",\"limitBytes\":"u8);
-                json.Number(bytesMax);
-            }
-
-            json.Raw("}"u8);
-        }
-
-        json.Flush();
-    }
 }
+
+internal sealed record UsagePage(
+    IReadOnlyList<MeasuredPrefix>? V2,
+    IReadOnlyList<MeasuredPrefix>? V3,
+    IReadOnlyList<MeasuredPrefix> Quotas,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool OnlyLogs);

@@ -1,11 +1,8 @@
-using System.Buffers;
 using System.Globalization;
 using Netcd.Api.V2.Auth;
-using Netcd.GoText;
 using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Server;
-using Netcd.Server.Repair;
 
 namespace Netcd.Api.Debug;
 
@@ -35,30 +32,13 @@ internal sealed class ScrubEndpoint(Member member, V3AuthGuard guard)
             member.Scrubber.Request();
         }
 
-        exchange.AddHeader("Content-Type"u8, "application/json"u8);
-        Write(exchange.Body, member.Scrubber.Status);
-    }
-
-    private static void Write(IBufferWriter<byte> output, ScrubStatus status)
-    {
-        var json = new GoJsonWriter(output);
-        json.Raw(status.IsRunning ? "{\"running\":true,\"readBytes\":"u8 : "{\"running\":false,\"readBytes\":"u8);
-        json.Number(status.ReadBytes);
-        if (status.LastEnd is { } end)
-        {
-            json.Raw(",\"lastEnd\":"u8);
-            json.Text(end.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture));
-        }
-
-        if (status.Failure is { } failure)
-        {
-            json.Raw(",\"failure\":"u8);
-            json.Text(failure);
-        }
-
-        json.Raw(",\"damage\":"u8);
-        json.Texts([.. status.Damage.Select(static damage => damage.Describe())]);
-        json.Raw("}\n"u8);
-        json.Flush();
+        var status = member.Scrubber.Status;
+        var page = new ScrubPage(
+            status.IsRunning, status.ReadBytes,
+            status.LastEnd?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture), status.Failure,
+            [.. status.Damage.Select(static damage => damage.Describe())]);
+        JsonPage.Write(exchange, page, PageJson.Default.ScrubPage);
     }
 }
+
+internal sealed record ScrubPage(bool Running, long ReadBytes, string? LastEnd, string? Failure, IReadOnlyList<string> Damage);

@@ -1,7 +1,7 @@
-using System.Buffers;
 using Netcd.Http;
 using Netcd.Http.Responses;
 using Netcd.Server;
+using Netcd.Server.Cluster;
 
 namespace Netcd.Api.Members;
 
@@ -21,16 +21,18 @@ internal sealed class ClusterStatusEndpoint(Member member)
             return;
         }
 
-        ReadOnlyMemory<byte> status = await member.FetchLeaderStatusAsync(exchange.Aborted);
-        if (!status.Span.EndsWith("}\n"u8))
+        var status = await member.FetchLeaderStatusAsync(exchange.Aborted) ?? await member.ReadStatusAsync();
+        var isDamaged = member.IsDamaged;
+        var self = new OwnStatus(member.Id.ToString(), member.Build.Version, member.Build.Commit)
         {
-            var own = new ArrayBufferWriter<byte>();
-            ClusterStatusJson.Write(own, await member.ReadStatusAsync());
-            status = own.WrittenMemory;
-        }
-
-        exchange.AddHeader("Content-Type"u8, "application/json"u8);
-        ClusterStatusJson.WriteWithSelf(exchange.Body, status.Span, member);
+            V3Auth = member.V3.IsAuthEnabled,
+            SlowDisk = member.HasSlowDisk,
+            Damaged = isDamaged,
+            Repaired = !isDamaged && member.Repair.RecentCount > 0,
+            Settings = member.Settings.Values,
+            ServesV3 = member.V3.IsServed,
+        };
+        JsonPage.Write(exchange, status with { Self = self }, ClusterStatusJson.Default.ClusterStatus);
     }
 
     /// <summary>Serves a peer with this member's own status.</summary>
@@ -38,9 +40,7 @@ internal sealed class ClusterStatusEndpoint(Member member)
     {
         if (RequireGet(exchange))
         {
-            var status = await member.ReadStatusAsync();
-            exchange.AddHeader("Content-Type"u8, "application/json"u8);
-            ClusterStatusJson.Write(exchange.Body, status);
+            JsonPage.Write(exchange, await member.ReadStatusAsync(), ClusterStatusJson.Default.ClusterStatus);
         }
     }
 

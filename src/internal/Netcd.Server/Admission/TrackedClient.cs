@@ -53,6 +53,6 @@ internal sealed class TrackedClient(string name, ReadScheduler reads)
     }
 
     public ClientUsage ReadUsage() => new(
-        name, Volatile.Read(ref _requests), Volatile.Read(ref _bytes), TimeSpan.FromTicks(Volatile.Read(ref _timeTicks)),
+        name, Volatile.Read(ref _requests), Volatile.Read(ref _bytes), Volatile.Read(ref _timeTicks) / TimeSpan.TicksPerMillisecond,
         Volatile.Read(ref _watches), Volatile.Read(ref _held), Volatile.Read(ref _overLimit), _prefixes.FindBusiest());
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Netcd.Mvcc;
 using Netcd.Raft;
 using Netcd.Raft.Progress;
@@ -41,7 +42,7 @@ internal sealed class ClusterStatusReader(
     private readonly Lock _gate = new();
     private TaskCompletionSource<ClusterStatus>? _queued;
     private Task _fetch = Task.CompletedTask;
-    private Task<byte[]?>? _nextFetch;
+    private Task<ClusterStatus?>? _nextFetch;
 
     /// <summary>Reads on the driver thread, which owns the Raft node. If that is stalled, the members' progress is left out.</summary>
     public async Task<ClusterStatus> ReadAsync()
@@ -51,11 +52,9 @@ internal sealed class ClusterStatusReader(
         return read.IsCompleted ? await read : ReadPublished();
     }
 
-    /// <summary>
-    /// Fetches the status from a netcd leader as JSON. Returns null if there is none, it is this member, or it does not respond.
-    /// </summary>
+    /// <summary>Fetches the status from a netcd leader. Returns null if there is none, it is this one, or it does not respond.</summary>
     /// <remarks>One request is in flight, and all who call meanwhile share the next.</remarks>
-    public Task<byte[]?> FetchFromLeaderAsync(CancellationToken cancellationToken)
+    public Task<ClusterStatus?> FetchFromLeaderAsync(CancellationToken cancellationToken)
     {
         lock (_gate)
         {
@@ -71,7 +70,7 @@ internal sealed class ClusterStatusReader(
         }
     }
 
-    private async Task<byte[]?> FetchAfterAsync(Task running)
+    private async Task<ClusterStatus?> FetchAfterAsync(Task running)
     {
         await running.ConfigureAwait(
             ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing);
@@ -84,7 +83,7 @@ internal sealed class ClusterStatusReader(
         return await FetchAsync();
     }
 
-    private async Task<byte[]?> FetchAsync()
+    private async Task<ClusterStatus?> FetchAsync()
     {
         var leader = progress.Leader;
         if (leader == self || !membership.Current.Members.TryGetValue(leader, out var record))
@@ -94,7 +93,7 @@ internal sealed class ClusterStatusReader(
 
         try
         {
-            return await statuses.ReadAsync(record, ageMax: TimeSpan.Zero, PeerTimeout) is { Json: [_, ..] json } ? json : null;
+            return (await statuses.ReadAsync(record, ageMax: TimeSpan.Zero, PeerTimeout))?.Netcd;
         }
         catch (OperationCanceledException)
         {
@@ -123,13 +122,12 @@ internal sealed class ClusterStatusReader(
     private ClusterStatus Read()
     {
         var followers = node.Progress().ToDictionary(follower => follower.Id);
-        var status = ReadPublished();
-        return status with
+        return ReadPublished() with
         {
-            Leader = node.Leader,
+            Leader = Format(node.Leader),
             Term = node.Term,
             CommitIndex = node.CommitIndex,
-            Members = [.. status.Members.Select(member => WithProgress(member, followers.GetValueOrDefault(member.Member.Id)))],
+            Members = [.. membership.Current.Members.Values.Select(member => WithProgress(member, followers.GetValueOrDefault(member.Id)))],
         };
     }
 
@@ -139,8 +137,8 @@ internal sealed class ClusterStatusReader(
         var leader = progress.Leader;
         return new ClusterStatus
         {
-            ReportedBy = self,
-            Leader = leader,
+            ReportedBy = self.ToString(),
+            Leader = Format(leader),
             Term = progress.Term,
             CommitIndex = progress.CommitIndex,
             V3Revision = v3?.CurrentRevision,
@@ -149,23 +147,21 @@ internal sealed class ClusterStatusReader(
             IsWayBackClosed = v2.IsWayBackClosed,
             V2Refusal = v2.Refusal,
             V3LeasesGranted = v3 is { CurrentRevision: 1 } && (counters.GrantedLeases > 0 || v3.Leases.List().Count > 0),
-            Members = [.. membership.Current.Members.Values.Select(member => new MemberStatus
-            {
-                Member = member,
-                IsLeader = member.Id == leader,
-                ReachableSince = member.Id == self ? startTime : peers.ActiveSince(member.Id)?.Time,
-            })],
+            Members = [.. membership.Current.Members.Values.Select(member => Describe(member, member.IsLearner, leader))],
         };
     }
 
-    private MemberStatus WithProgress(MemberStatus published, MemberProgress? follower)
-    {
-        var (id, last) = (published.Member.Id, node.Last.Index);
-        var status = published with
+    private MemberStatus Describe(MemberRecord member, bool isLearner, MemberId leader) =>
+        new(member.Id.ToString(), member.Name, member.PeerUrls, MemberStatus.RoleOf(isLearner), member.Id == leader, member.IsStarted)
         {
-            Member = published.Member with { IsLearner = node.Configuration.Learners.Contains(id) },
-            IsLeader = id == node.Leader,
+            ReachableSince = (member.Id == self ? startTime : peers.ActiveSince(member.Id)?.Time)
+                ?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture),
         };
+
+    private MemberStatus WithProgress(MemberRecord member, MemberProgress? follower)
+    {
+        var (id, last) = (member.Id, node.Last.Index);
+        var status = Describe(member, node.Configuration.Learners.Contains(id), node.Leader);
         if (id == self)
         {
             return status with { Match = last, Lag = node.Role == RaftRole.Leader ? 0 : null };
@@ -178,6 +174,8 @@ internal sealed class ClusterStatusReader(
             State = NameOf(follower.State),
         };
     }
+
+    private static string Format(MemberId leader) => leader == MemberId.None ? "" : leader.ToString();
 
     private static string NameOf(ProgressState state) => state switch
     {

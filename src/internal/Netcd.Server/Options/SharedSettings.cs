@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Text.Json;
 using Netcd.GoText;
 
 namespace Netcd.Server.Options;
@@ -108,11 +107,7 @@ public sealed record SharedSettings(ImmutableSortedDictionary<string, string> Va
         return new SharedSettings(values.ToImmutable());
     }
 
-    /// <summary>Reads a peer's status. Returns null if it has no settings.</summary>
-    internal static SharedSettings? Read(JsonElement status) =>
-        status.TryGetProperty("settings", out var settings) && settings.ValueKind == JsonValueKind.Object
-            ? new SharedSettings(NoValues.SetItems(settings.EnumerateObject().Take(ValuesMax)
-                .Select(static setting => KeyValuePair.Create(setting.Name, $"{setting.Value}"))
-                .Where(static setting => setting.Value.Length <= TextLengthMax && !setting.Value.Any(char.IsControl))))
-            : null;
+    /// <summary>Takes the values that a peer reports, as far as they are fit for a log.</summary>
+    internal static SharedSettings Read(IReadOnlyDictionary<string, string> reported) => new(NoValues.SetItems(
+        reported.Take(ValuesMax).Where(static one => one.Value is { Length: <= TextLengthMax } text && !text.Any(char.IsControl))));
 }

@@ -74,7 +74,7 @@ internal sealed class InitialMemberProbe(
 
     /// <summary>Whether a peer runs a cluster that was restored from that of the flags; null if its status is missing.</summary>
     private async Task<bool?> WasRestoredAsync(MemberRecord peer) => !OtherClusters.HasAny(peer.PeerUrls) ? false
-        : await FetchStatusAsync(peer) is { } status ? status.Netcd?.RestoredFrom.Contains($"{identity.Cluster}") == true
+        : await FetchStatusAsync(peer) is { } status ? status.Netcd?.RestoredFrom?.Split(',').Contains($"{identity.Cluster}") == true
         : null;
 
     private async Task<bool> MayStillHaveDataAsync(MemberRecord peer)

@@ -1,6 +1,6 @@
 using Netcd.Raft;
 using Netcd.Server.Backup.Archive;
-using Netcd.Server.Compatibility.Peers;
+using Netcd.Server.Cluster;
 
 namespace Netcd.Server.Backup.Archiving;
 
@@ -18,7 +18,7 @@ internal readonly record struct TimelineTag(uint History, ulong Term, ulong Inde
 
     /// <summary>Reads what a peer says of the backup in its status.</summary>
     /// <returns>Null if it says nothing, as an etcd. Otherwise its tag, if it has one, and its claim's writer or 0.</returns>
-    public static (TimelineTag? Tag, uint Writer)? ReadStatus(NetcdPeerStatus? status, MemberId peer) =>
+    public static (TimelineTag? Tag, uint Writer)? ReadStatus(ClusterStatus? status, MemberId peer) =>
         status is { Backup: { } text } && status.ReportedBy == $"{peer}"
             ? (Parse(text), ChainName.ReadNumbers(text) is [_, _, _, var writer] ? (uint)writer : 0)
             : null;

@@ -10,7 +10,7 @@ namespace Netcd.Server.Compatibility.Peers;
 /// <param name="Release">The etcd release that it is, or announces.</param>
 /// <param name="Cluster">The cluster version that it knows, or <c>not_decided</c>.</param>
 /// <param name="Status">What a netcd adds; null for an etcd, and in the 2.3 dialect.</param>
-internal sealed record PeerProgram(MemberId Id, Version Release, string Cluster, NetcdPeerStatus? Status)
+internal sealed record PeerProgram(MemberId Id, Version Release, string Cluster, ClusterStatus? Status)
 {
     public bool IsEtcd3 => Status is null && Release.Major >= 3;
 
@@ -18,12 +18,12 @@ internal sealed record PeerProgram(MemberId Id, Version Release, string Cluster,
     public bool LacksV2 => IsEtcd3 && EtcdFeatures.Of(Release).LacksV2;
 
     /// <summary>Whether it is a netcd member that would apply entries differently. Its status has no version to compare.</summary>
-    public bool IsTooOld => Status is { HasHistoryField: false };
+    public bool IsTooOld => Status is { HistoryText: null };
 
     public V3Support Support => Status switch
     {
         null => V3Support.Etcd,
-        { KeepsV3: false } => V3Support.NetcdWithoutV3,
+        { V3Revision: null } => V3Support.NetcdWithoutV3,
         _ => V3Support.KeepsV3AndUsers,
     };
 

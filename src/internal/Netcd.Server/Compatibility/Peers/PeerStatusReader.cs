@@ -5,9 +5,8 @@ using Netcd.Transport.Inquiry;
 namespace Netcd.Server.Compatibility.Peers;
 
 /// <summary>A member's response to <c>/netcd/members</c>.</summary>
-/// <param name="Json">Empty from an etcd.</param>
 /// <param name="Netcd">Null from an etcd.</param>
-internal sealed record PeerStatus(byte[] Json, NetcdPeerStatus? Netcd);
+internal sealed record PeerStatus(ClusterStatus? Netcd);
 
 /// <summary>Reads the peers' <c>/netcd/members</c>, and records the settings in it. Thread-safe.</summary>
 internal sealed class PeerStatusReader(
@@ -23,7 +22,7 @@ internal sealed class PeerStatusReader(
     public static async Task<PeerStatus?> FetchAsync(
         MemberRecord peer, IClusterInquiry inquiry, TimeSpan timeout, CancellationToken cancellationToken) =>
         await inquiry.GetStatusAsync(peer, timeout, cancellationToken) is { } json
-            ? new PeerStatus(json, json is [] ? null : NetcdPeerStatus.Parse(json))
+            ? new PeerStatus(json is [] ? null : ClusterStatus.Parse(json))
             : null;
 
     /// <summary>Shares a request that was sent less than <paramref name="ageMax"/> ago, or sends one. Null without a response.</summary>

@@ -100,7 +100,7 @@ internal sealed class HashComparison(
                     await CompareAsync(other, cancellationToken);
                 }
             }
-            else if (prober.Find(other.Id) is not { Program.Status.Samples: not null })
+            else if (prober.Find(other.Id) is not { Program.Status.StateSamples: not null })
             {
                 _results.TryRemove(other.Id, out _); // It sends no samples, so nothing would renew the result.
             }

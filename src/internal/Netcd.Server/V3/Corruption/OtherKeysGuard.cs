@@ -75,7 +75,7 @@ internal sealed class OtherKeysGuard(
 
     /// <summary>It takes both comparisons: a sample misses other values, and a hash misses v2 and the revisions after its own.</summary>
     private bool HasSameKeys(MemberId member) => member == membership.Id || (hashes.KeysOf(member) is { AreEqual: true }
-        && (states.KeysOf(member)?.AreEqual ?? prober.Find(member) is not { Program.Status.Samples: not null }));
+        && (states.KeysOf(member)?.AreEqual ?? prober.Find(member) is not { Program.Status.StateSamples: not null }));
 
     private void SaveMarker()
     {

@@ -42,7 +42,7 @@ internal sealed class StateComparison(
     {
         foreach (var peer in prober.Read().Others)
         {
-            if (peer.ConnectedProgram is { Status.Samples: not null })
+            if (peer.ConnectedProgram is { Status.StateSamples: not null })
             {
                 await CompareAsync(peer.Record, cancellationToken);
             }
@@ -57,8 +57,8 @@ internal sealed class StateComparison(
 
     private async Task CompareAsync(MemberRecord peer, CancellationToken cancellationToken)
     {
-        if (await statuses.ReadAsync(peer, ageMax: TimeSpan.Zero, Timeout) is not { Netcd: { Samples: [var newest, ..] theirs } status }
-            || status.ReportedBy != peer.Id.ToString())
+        if (await statuses.ReadAsync(peer, ageMax: TimeSpan.Zero, Timeout) is not { Netcd: { StateSamples: { } samples } status }
+            || status.ReportedBy != peer.Id.ToString() || StateSample.Parse(samples) is not ([var newest, ..] and var theirs))
         {
             return;
         }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Grpc.Core;
 using Netcd.Client.V3.Auth;
 using Netcd.Client.V3.Concurrency;
 using Netcd.Client.V3.Connections;
@@ -242,6 +243,12 @@ public sealed class NetcdV3Client : INetcdV3Client, INetcdV3Admin, IDisposable
 
     /// <summary>Closes all connections. Requests and watches in progress fail; sessions are lost, and their leases expire.</summary>
     public void Dispose() => _invoker.Dispose();
+
+    /// <summary>Returns what starts a call on the present connection, with the present token. Nothing repeats or resumes it.</summary>
+    /// <remarks>A member without a leader refuses or ends that call.</remarks>
+    internal Task<(CallInvoker Calls, CallOptions Options)> OpenRawAsync(CancellationToken lifetime) => _invoker.InvokeAsync(
+        "Raw", (attempt, _) => Task.FromResult((attempt.Channel.Streams, attempt.CreateOptions(lifetime))),
+        RpcPolicy.Read with { RequiresLeader = true }, lifetime);
 
     internal LeaseKeyQueue QueueOf(V3Bytes name) => new(_invoker, name);
 

@@ -34,8 +34,11 @@ public sealed record NetcdV3ClientOptions
     /// <remarks>Sessions and watches keep trying while it throws, or returns a password that the cluster refuses.</remarks>
     public Func<CancellationToken, ValueTask<string>>? PasswordProvider { get; init; }
 
-    /// <summary>A token to send instead of logging in, for netcdctl. A refusal of it is final.</summary>
+    /// <summary>A token to send instead of logging in, for netcdctl and the backup agent. A refusal of it is final.</summary>
     internal string? Token { get; init; }
+
+    /// <summary>Changes each handler that makes connections, before its first use.</summary>
+    internal Action<SocketsHttpHandler>? ConfigureSockets { get; init; }
 
     /// <summary>The CAs that are trusted to sign member certificates; null to use the system trust store.</summary>
     public X509Certificate2Collection? Authorities { get; init => (field, AuthoritiesProvider) = (value, null); }

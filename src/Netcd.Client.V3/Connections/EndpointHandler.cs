@@ -51,6 +51,7 @@ internal static class EndpointHandler
 
     private static HttpMessageHandler Wrap(Uri endpoint, NetcdV3ClientOptions options, ClientTls tls, SocketsHttpHandler sockets)
     {
+        options.ConfigureSockets?.Invoke(sockets);
         var usesTls = UsesTls(endpoint);
         var secured = usesTls ? TlsClientCertificate.AttachOwnTls(tls.Certificate, sockets, isHttp2: true) : sockets;
 

@@ -59,7 +59,7 @@ internal sealed class RpcAttempt(EndpointChannel channel, string token, bool req
             .StartAsync(cancellationToken);
     }
 
-    private CallOptions CreateOptions(CancellationToken lifetime)
+    public CallOptions CreateOptions(CancellationToken lifetime)
     {
         var metadata = new Metadata();
         AddHeaders(metadata, static (headers, name, value) => headers.Add(name, value));

@@ -1,5 +1,7 @@
+extern alias V3Client;
+
 using System.Security.Cryptography.X509Certificates;
-using Netcd.Client.V3;
+using V3Client::Netcd.Client.V3;
 
 namespace Netcd.Agent;
 

@@ -1,10 +1,12 @@
+extern alias V3Client;
+
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Netcd.Client.V3;
 using Netcd.Flags;
 using Netcd.Server.Backup.Agent;
 using Netcd.SharedSource.X509;
 using Netcd.Tls;
+using V3Client::Netcd.Client.V3;
 
 namespace Netcd.Agent;
 

@@ -1,12 +1,14 @@
+extern alias V3Client;
+
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Grpc.Core;
-using Grpc.Net.Client;
-using Netcd.Client.V3;
-using Netcd.Client.V3.Messages;
 using Netcd.Rejoining;
 using Netcd.Server.Backup.Agent;
+using V3Client::Netcd.Client.V3;
+using V3Client::Netcd.Client.V3.Connections;
+using V3Client::Netcd.Client.V3.Messages;
 
 namespace Netcd.Agent;
 
@@ -38,23 +40,24 @@ internal sealed class EtcdConnection : IEtcdConnection
     private static readonly ByteString FirstKey = ByteString.CopyFrom(0);
 
     private readonly NetcdV3Client _client;
-    private readonly string _token;
+    private readonly Uri _member;
     private readonly CancellationTokenSource _broken = new();
     private volatile EtcdMetrics? _metrics;
     private volatile NetcdV3Exception? _failure;
-    private volatile LastRequest? _last;
     private volatile bool _hasConnected;
 
     /// <param name="options">The options of a client with one endpoint.</param>
     /// <param name="token">A token to send instead of logging in; empty for none.</param>
     public EtcdConnection(NetcdV3ClientOptions options, string token)
     {
-        _token = token;
+        _member = new Uri(EndpointHandler.AddressOf(options.Endpoints[0]));
         Endpoint = options.Endpoints[0].OriginalString;
         _client = new NetcdV3Client(options with
         {
             HealthCheckInterval = Timeout.InfiniteTimeSpan,
-            Wrap = AllowOneConnection,
+            Token = token.Length > 0 ? token : null,
+            ResponseBytesMax = MessageBytesMax,
+            ConfigureSockets = AllowOneConnection,
             OnTransientFailure = failure =>
             {
                 _failure ??= failure;
@@ -82,7 +85,7 @@ internal sealed class EtcdConnection : IEtcdConnection
     /// <remarks>Every call that reads users is a log entry, and none shows a new password. The metric costs no entry.</remarks>
     public async Task<UsersVersion?> ReadUsersVersionAsync(UsersVersion? last, bool mayUseLog, CancellationToken cancellationToken)
     {
-        if (await _metrics!.ReadAuthRevisionAsync(_last!.Url, cancellationToken) is { } revision) // A read has come first.
+        if (await _metrics!.ReadAuthRevisionAsync(_member, cancellationToken) is { } revision) // A read has come first.
         {
             // Authentication needs a user, and turning it off raises the revision. So etcd is asked only while it has users in vain.
             // A refused login comes last, since etcd's usual alerts count it.
@@ -103,9 +106,8 @@ internal sealed class EtcdConnection : IEtcdConnection
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> WatchAsync(
         long revision, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var (channel, options) = await OpenStreamsAsync(cancellationToken);
-        using var owned = channel;
-        using var call = channel.CreateCallInvoker().AsyncDuplexStreamingCall(Watch, host: null, options);
+        var (calls, options) = await OpenStreamsAsync(cancellationToken);
+        using var call = calls.AsyncDuplexStreamingCall(Watch, host: null, options);
         var request = new WatchRequest { CreateRequest = new() { Key = FirstKey, RangeEnd = FirstKey, StartRevision = revision } };
         await StepAsync(SendAsync(), cancellationToken);
         while (await StepAsync(call.ResponseStream.MoveNext(CancellationToken.None), cancellationToken))
@@ -122,9 +124,8 @@ internal sealed class EtcdConnection : IEtcdConnection
 
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadSnapshotAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var (channel, options) = await OpenStreamsAsync(cancellationToken);
-        using var owned = channel;
-        using var call = channel.CreateCallInvoker().AsyncServerStreamingCall(Snapshot, host: null, options, request: []);
+        var (calls, options) = await OpenStreamsAsync(cancellationToken);
+        using var call = calls.AsyncServerStreamingCall(Snapshot, host: null, options, request: []);
         while (await StepAsync(call.ResponseStream.MoveNext(CancellationToken.None), cancellationToken))
         {
             yield return call.ResponseStream.Current.Blob.Memory;
@@ -141,9 +142,8 @@ internal sealed class EtcdConnection : IEtcdConnection
     /// <summary>Tries to log in as nobody. etcd refuses that before it proposes anything.</summary>
     private async Task<bool> IsAuthEnabledAsync(CancellationToken cancellationToken)
     {
-        var (channel, options) = await OpenStreamsAsync(cancellationToken);
-        using var owned = channel;
-        using var call = channel.CreateCallInvoker().AsyncUnaryCall(Login, host: null, options, request: []);
+        var (calls, options) = await OpenStreamsAsync(cancellationToken);
+        using var call = calls.AsyncUnaryCall(Login, host: null, options, request: []);
         try
         {
             await call;
@@ -161,20 +161,10 @@ internal sealed class EtcdConnection : IEtcdConnection
     }
 
     /// <summary>Makes a read first, with which the client connects, and renews a token that has expired.</summary>
-    private async Task<(GrpcChannel, CallOptions)> OpenStreamsAsync(CancellationToken cancellationToken)
+    private async Task<(CallInvoker, CallOptions)> OpenStreamsAsync(CancellationToken cancellationToken)
     {
         await ReadAsync(cancellationToken);
-        var last = _last!; // That read has set it.
-        var headers = new Metadata { { "hasleader", "true" } };
-        if (last.Token is not null)
-        {
-            headers.Add("token", last.Token);
-        }
-
-        var channel = GrpcChannel.ForAddress(
-            last.Url.GetLeftPart(UriPartial.Authority),
-            new GrpcChannelOptions { HttpHandler = last.Handler, MaxReceiveMessageSize = MessageBytesMax });
-        return (channel, new CallOptions(headers, cancellationToken: cancellationToken));
+        return await _client.OpenRawAsync(cancellationToken);
     }
 
     private async Task<bool> StepAsync(Task<bool> step, CancellationToken cancellationToken)
@@ -220,9 +210,8 @@ internal sealed class EtcdConnection : IEtcdConnection
         };
     }
 
-    private Recorder AllowOneConnection(HttpMessageHandler handler)
+    private void AllowOneConnection(SocketsHttpHandler sockets)
     {
-        var sockets = (SocketsHttpHandler)handler; // No option here makes the client wrap it.
         var connect = sockets.ConnectCallback!; // The client always sets one.
         _metrics = new EtcdMetrics(sockets);
         sockets.ConnectCallback = async (context, cancellationToken) =>
@@ -231,27 +220,5 @@ internal sealed class EtcdConnection : IEtcdConnection
             _hasConnected = true;
             return stream;
         };
-        return new Recorder(this, handler);
-    }
-
-    /// <summary>How the client has sent its last read.</summary>
-    private sealed record LastRequest(HttpMessageHandler Handler, Uri Url, string? Token);
-
-    private sealed class Recorder(EtcdConnection owner, HttpMessageHandler inner) : DelegatingHandler(inner)
-    {
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            if (owner._token.Length > 0 && !request.Headers.Contains("token"))
-            {
-                request.Headers.TryAddWithoutValidation("token", owner._token);
-            }
-
-            if (request.RequestUri is { AbsolutePath: "/etcdserverpb.KV/Range" } url)
-            {
-                owner._last = new LastRequest(this, url, request.Headers.TryGetValues("token", out var values) ? values.First() : null);
-            }
-
-            return base.SendAsync(request, cancellationToken);
-        }
     }
 }

@@ -1,7 +1,9 @@
-using Netcd.Client.V3;
+extern alias V3Client;
+
 using Netcd.Flags;
 using Netcd.Platform.Tls;
 using Netcd.Tls;
+using V3Client::Netcd.Client.V3;
 
 namespace Netcd.Configuration;
 

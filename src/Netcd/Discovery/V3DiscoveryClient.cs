@@ -1,14 +1,16 @@
+extern alias V3Client;
+
 using System.Collections.Immutable;
 using System.Globalization;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
-using Netcd.Client.V3;
-using Netcd.Client.V3.Keys;
-using Netcd.Client.V3.Messages;
 using Netcd.Configuration;
 using Netcd.Server.Cluster;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Options;
+using V3Client::Netcd.Client.V3;
+using V3Client::Netcd.Client.V3.Keys;
+using V3Client::Netcd.Client.V3.Messages;
 
 namespace Netcd.Discovery;
 

@@ -1,10 +1,12 @@
-using Netcd.Client.V3;
+extern alias V3Client;
+
 using Netcd.Host.Ports;
 using Netcd.Raft;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Startup.Rejoining;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
+using V3Client::Netcd.Client.V3;
 
 namespace Netcd.Rejoining;
 

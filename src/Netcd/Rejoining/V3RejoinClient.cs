@@ -1,12 +1,14 @@
+extern alias V3Client;
+
 using Grpc.Core;
-using Netcd.Client.V3;
-using Netcd.Client.V3.Messages;
 using Netcd.Host.Ports;
 using Netcd.Platform.Tls;
 using Netcd.Raft;
 using Netcd.Server.Startup.Rejoining;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
+using V3Client::Netcd.Client.V3;
+using V3Client::Netcd.Client.V3.Messages;
 
 namespace Netcd.Rejoining;
 

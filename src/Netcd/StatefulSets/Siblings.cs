@@ -1,6 +1,7 @@
+extern alias V3Client;
+
 using System.Text;
 using Microsoft.Extensions.Logging;
-using Netcd.Client.V3;
 using Netcd.Disk.Files;
 using Netcd.Host.Ports;
 using Netcd.Rejoining;
@@ -10,6 +11,7 @@ using Netcd.Server.Startup.Pods;
 using Netcd.Server.Startup.Rejoining;
 using Netcd.Transport;
 using Netcd.Transport.Inquiry;
+using V3Client::Netcd.Client.V3;
 
 namespace Netcd.StatefulSets;
 

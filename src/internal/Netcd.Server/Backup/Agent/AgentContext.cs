@@ -15,7 +15,7 @@ internal sealed record AgentContext(AgentOptions Options, ArchiveStore Archive, 
     public const ConfigureAwaitOptions IgnoreFailure =
         ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing;
 
-    public AgentClock Clock { get; } = new(Time, Options.Archive.NewId());
+    public SystemClock Clock { get; } = new(Time, Options.Archive.NewId());
 
     public Backlog Backlog { get; } = new(Folder, Options.Archive.Url);
 

@@ -1,3 +1,5 @@
+using Netcd.Server.Backup.Archive;
+
 namespace Netcd.Server.Backup.Agent;
 
 /// <summary>What has arrived from a member within about a tenth of a second.</summary>

@@ -6,6 +6,7 @@ using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Records;
 using Netcd.Mvcc.Requests;
+using Netcd.Server.Backup.Archive;
 using Netcd.Server.Cluster;
 using Netcd.Wire.Buckets;
 

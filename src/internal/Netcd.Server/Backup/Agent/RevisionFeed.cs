@@ -1,4 +1,5 @@
 using System.Buffers;
+using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Server.Backup.Agent;
 

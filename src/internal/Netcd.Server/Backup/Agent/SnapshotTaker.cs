@@ -1,4 +1,5 @@
 using Netcd.Disk.Files;
+using Netcd.Server.Backup.Archive;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;
 

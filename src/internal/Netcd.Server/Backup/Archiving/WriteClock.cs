@@ -20,9 +20,7 @@ internal sealed class WriteClock(RaftNode node, TimeProvider time, uint firstId)
 
     private static readonly TimeSpan ReadInterval = TimeSpan.FromMilliseconds(ClockRun.ToleranceMs / 2);
 
-    private uint _id = firstId;
-    private long _lastAt = time.GetTimestamp();
-    private long _lastMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+    private readonly SystemClock _clock = new(time, firstId);
     private long _currentAt = Never;
 
     /// <summary>The Unix time before which the member has applied all that was committed; null if it knows of none. Any thread.</summary>
@@ -33,21 +31,12 @@ internal sealed class WriteClock(RaftNode node, TimeProvider time, uint firstId)
     /// <summary>Times an entry that was just applied. Driver thread only.</summary>
     public (long EarliestMs, long LatestMs, uint Clock) Read(Entry entry)
     {
-        var now = time.GetTimestamp();
-        var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        if (Math.Abs(nowMs - _lastMs - MsSince(_lastAt)) > ClockRun.ToleranceMs)
-        {
-            _id++; // Someone has set the clock.
-        }
-
-        (_lastAt, _lastMs) = (now, nowMs);
+        var (nowMs, clock) = _clock.Read();
         var currentAt = Volatile.Read(ref _currentAt);
         var earliestMs = node.Role == RaftRole.Leader && node.Term == entry.Term ? nowMs
             : currentAt == Never ? 0
-            : nowMs - MsSince(currentAt);
-        return (nowMs - earliestMs <= ClockRun.ToleranceMs ? nowMs : earliestMs, nowMs, _id);
-
-        long MsSince(long timestamp) => (long)time.GetElapsedTime(timestamp, now).TotalMilliseconds;
+            : nowMs - (long)time.GetElapsedTime(currentAt).TotalMilliseconds;
+        return (nowMs - earliestMs <= ClockRun.ToleranceMs ? nowMs : earliestMs, nowMs, clock);
     }
 
     /// <summary>Confirms every second that the member has all committed entries, until it stops.</summary>

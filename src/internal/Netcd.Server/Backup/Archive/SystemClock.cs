@@ -1,9 +1,7 @@
-using Netcd.Server.Backup.Archive;
-
-namespace Netcd.Server.Backup.Agent;
+namespace Netcd.Server.Backup.Archive;
 
 /// <summary>The system clock, with an ID that changes whenever somebody sets the clock. Thread-safe.</summary>
-internal sealed class AgentClock(TimeProvider time, uint firstId)
+internal sealed class SystemClock(TimeProvider time, uint firstId)
 {
     private readonly Lock _gate = new();
     private long _lastAt = time.GetTimestamp();

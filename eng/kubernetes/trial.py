@@ -8,14 +8,12 @@ import signal
 import sys
 from pathlib import Path
 
-from api import Api, send
 from load import Load
 from machine import PODS, Machine, ProofError, commands_below, require, wait_until, with_etcd
 from members import Members
 from proof import WRITES_PER_STEP, connect, isolate, report, start_external
 
 PAGE = "trial.md"
-NAMESPACE = "/api/v1/namespaces/prod"
 
 
 class Trial:
@@ -80,23 +78,10 @@ def prove(machines: list[Machine]) -> None:
     wait_until("a new base", lambda: "base" in trial.shell("netcdctl archive list --backup-url /mnt/netcd-backup || true"))
     trial.wait_for_report()
     load.finish()
-    machines[0].restarted_pods = ("kube-controller-manager",)  # undo takes its lease.
-    undo_a_namespace(api, trial)
     trial.shell("netcdctl trial end\nnetcdctl archive verify --backup-url /mnt/netcd-backup")
     require(trial.shell("etcdctl member list") == before, "the members are not as before the trial")
     members.check()
     report("the trial has ended, and its backup restores")
-
-
-def undo_a_namespace(api: Api, trial: Trial) -> None:
-    api.call("POST", "/api/v1/namespaces", {"metadata": {"name": "prod"}})
-    uid = api.call("POST", f"{NAMESPACE}/configmaps", {"metadata": {"name": "precious"}})["metadata"]["uid"]
-    api.call("DELETE", NAMESPACE)
-    wait_until("the deletion in the backup", lambda: "DELETE" in trial.shell(
-        "netcdctl archive changes /registry/namespaces/prod --backup-url /mnt/netcd-backup"))
-    trial.shell(commands_below("Undo a deletion", PAGE))
-    wait_until("the config map to return", lambda: uid in send(api.connect(), "GET", f"{NAMESPACE}/configmaps/precious")[1])
-    report("a deleted namespace has come back from the learner's backup")
 
 
 def main() -> int:

@@ -1,3 +1,3 @@
 # shellcheck shell=bash
-# The reader of docs/trial.md has etcd 3.5, the first release with etcdutl.
+# The reader of docs/trial.md has etcd 3.5.
 PATH=$REPOSITORY/artifacts/etcd-3.5:$PATH

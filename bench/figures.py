@@ -374,10 +374,14 @@ def read_version(program: Path) -> str:
     return read_output(program, "--version").splitlines()[0].split(": ")[1]
 
 
-def replace_commit(page: str, netcd: Path) -> str:
+def describe_build(netcd: Path) -> str:
     version = read_version(netcd)
     commit = re.search(r"commit \w{8}", version)
-    return re.sub(r"(?<=are from netcd at )[^,]+", commit[0] if commit else f"version {version}", page, count=1)
+    return commit[0] if commit else f"version {version}"
+
+
+def replace_commit(page: str, netcd: Path) -> str:
+    return re.sub(r"(?<=are from netcd at )[^,]+", describe_build(netcd), page, count=1)
 
 
 def describe_setup() -> str:

@@ -17,7 +17,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from figures import ETCD_FOR_V3, ROOT, build_go_clients, describe_setup, format_row, read_output
+from figures import ETCD_FOR_V3, ROOT, build_go_clients, describe_build, describe_setup, format_row, read_output
 
 LOADS = {"put-leader": "A put, µs", "update": "Kubernetes' update, µs"}
 CLIENT_PORT, METRICS_PORT = 19500, 19520  # Of the first member of go-clients.
@@ -120,7 +120,7 @@ def main() -> None:
         for stage in server.stages:
             medians = [statistics.median(one[stage] for one in rounds) for rounds in loads]
             print(format_row([f"{server.name}: {stage}", *[f"{median:.1f}" for median in medians]]))
-    print(f"\nThe options were `--rounds {options.rounds}`.\n{describe_setup(options.netcd.resolve())}")
+    print(f"\nThe options were `--rounds {options.rounds}`.\nnetcd was at {describe_build(options.netcd.resolve())}.\n{describe_setup()}")
 
 
 if __name__ == "__main__":

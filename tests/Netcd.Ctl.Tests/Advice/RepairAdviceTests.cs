@@ -259,6 +259,7 @@ public abstract class RepairAdviceTests(AdviceSetup setup) : IDisposable
         await _cluster.AwaitBackupAsync();
         _cluster.Kill("n1");
         _cluster.MoveAway(_cluster.DataOf("n1"));
+        _cluster.Set("n1", "--initial-cluster-token=afresh");
         await _cluster.ProvokeAsync("n1", $"(?s){Warning}.*saved a base");
         var recover = $"recover --backup-url {_cluster.Backup} {_cluster.DataOf("n1")}";
 

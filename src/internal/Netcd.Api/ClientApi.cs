@@ -73,6 +73,7 @@ public sealed class ClientApi : IHttpHandler
             ("/version"u8.ToArray(), Sync(new VersionEndpoint(member, isForPeers: false).Handle)),
             (ClusterStatusEndpoint.Path.ToArray(), new ClusterStatusEndpoint(member).HandleAsync),
             (ClientsEndpoint.Path.ToArray(), new ClientsEndpoint(member, rootPages).HandleAsync),
+            (LoginEndpoint.Path.ToArray(), new LoginEndpoint(access).HandleAsync),
             (UsageEndpoint.Path.ToArray(), new UsageEndpoint(member, rootPages, options.ServesV2).HandleAsync),
             ("/v2/machines"u8.ToArray(), Sync(new MachinesEndpoint(member).Handle)),
             ("/v2/stats/self"u8.ToArray(), Sync(stats.HandleSelf)),

@@ -13,6 +13,9 @@ internal sealed record CallMetadata
     /// <summary>Whether the call should fail instead of waiting when there is no leader.</summary>
     public bool RequiresLeader { get; init; }
 
+    /// <summary>Whether a follower passes a move of the leadership on. The console asks for that, since it reaches one member.</summary>
+    public bool ForwardsToLeader { get; init; }
+
     /// <summary>The client's deadline, by <see cref="CallDeadline.Now"/>.</summary>
     public TimeSpan Deadline { get; init; } = TimeSpan.MaxValue;
 

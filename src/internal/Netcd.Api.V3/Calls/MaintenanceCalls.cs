@@ -123,7 +123,8 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
     public async ValueTask<IMessage> MoveLeaderAsync(MoveLeaderRequest request, V3Call call)
     {
         var transferee = new MemberId(request.TargetID);
-        if (member.Progress.Leader != member.Id)
+        var leader = member.Progress.Leader;
+        if (leader != member.Id && !(call.Origin.ForwardsToLeader && leader != MemberId.None))
         {
             throw RpcErrors.NotLeader();
         }
@@ -133,7 +134,7 @@ internal sealed class MaintenanceCalls(Member member, ResponseHeaders headers, R
             throw RpcErrors.BadLeaderTransferee();
         }
 
-        return transferee == member.Id || await member.TransferLeadershipAsync(transferee)
+        return transferee == leader || await member.TransferLeadershipAsync(transferee)
             ? new MoveLeaderResponse()
             : throw RpcErrors.LeaderTransferTimedOut();
     }

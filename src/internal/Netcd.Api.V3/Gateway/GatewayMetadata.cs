@@ -19,6 +19,7 @@ internal static class GatewayMetadata
         origin = new CallMetadata
         {
             RequiresLeader = exchange.Header(LeaderHeader).SequenceEqual("true"u8),
+            ForwardsToLeader = exchange.Header("Grpc-Metadata-netcd-forward"u8).SequenceEqual("true"u8),
             Deadline = deadline,
             Remote = exchange.RemoteEndPoint,
             ConnectionMemory = exchange.ConnectionMemory,

@@ -69,6 +69,7 @@ internal sealed class LeadershipHandover(
 
     /// <summary>
     /// Transfers leadership to one voter. Returns false if it is not eligible, or is not the leader after <paramref name="timeout"/>.
+    /// A follower asks its leader.
     /// </summary>
     public async Task<bool> RunAsync(MemberId successor, TimeSpan timeout, TimeSpan heartbeat)
     {
@@ -80,7 +81,7 @@ internal sealed class LeadershipHandover(
 
         bool TryTransfer()
         {
-            if (!node.CanTransferTo(successor))
+            if (node.Role == RaftRole.Leader && !node.CanTransferTo(successor))
             {
                 return false;
             }
@@ -98,7 +99,7 @@ internal sealed class LeadershipHandover(
         for (var change = leaders.NextChange; leaders.Progress.Leader != successor; change = leaders.NextChange)
         {
             await DelayAsync(heartbeat, Task.WhenAny(change, deadline, life.Completion));
-            if (deadline.IsCompleted || life.Completion.IsCompleted || peers.ActiveSince(successor) is null)
+            if (deadline.IsCompleted || life.Completion.IsCompleted || (successor != membership.Id && peers.ActiveSince(successor) is null))
             {
                 return leaders.Progress.Leader == successor;
             }

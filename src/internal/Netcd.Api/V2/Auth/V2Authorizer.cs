@@ -70,6 +70,13 @@ internal sealed class V2Authorizer(Member member, bool useCertificateAuth, Basic
             : asRoot;
     }
 
+    /// <summary>Checks that a request has the password of a user, while authentication is enabled.</summary>
+    public async ValueTask<AccessDecision> CheckLoginAsync(HttpExchange exchange)
+    {
+        var caller = IsAuthEnabled ? await IdentifyAsync(exchange) : Caller.Anonymous;
+        return caller.User is null ? RootAccess(exchange, caller) : AccessDecision.Granted;
+    }
+
     private static async ValueTask<AccessDecision> RootAccessAsync(HttpExchange exchange, ValueTask<Caller> identifying) =>
         RootAccess(exchange, await identifying);
 

@@ -33,7 +33,7 @@ public sealed class AccessibilityTests(BrowserFixture browser)
         foreach (var (view, button, text) in ((string, string, string)[])[
             ("keys/app/colour", "Delete", "To confirm"),
             ($"v3/keys?key=/app/size&revision={old}", $"Restore revision {old:N0}", "keeps its lease"),
-            ("v3/storage", "Download a snapshot", "only root"), ("v3/keys?key=/app/size", "Rename", "One transaction")])
+            ("v3/storage", "Download a snapshot", "only root"), ("v3/keys?key=/app/size", "Rename", "Each transaction")])
         {
             await session.OpenAsync(view);
             await session.ClickButtonAsync(button);

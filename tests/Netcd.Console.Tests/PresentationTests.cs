@@ -47,6 +47,21 @@ public sealed class PresentationTests(BrowserFixture browser)
             });
 
     [Fact]
+    public Task Numbers_keep_their_digits_in_the_other_format() => browser.VisitAsync(async session =>
+    {
+        await session.V3.PutAsync("yaml", "version: 1.10\nmode: 0644");
+        await session.V3.PutAsync("json", """{"pi":3.14159265358979323846}""");
+
+        await session.OpenAsync("v3/keys?key=yaml");
+        await session.ClickTabAsync("JSON");
+        await Expect(session.ValuePanel).ToHaveTextAsync("""{ "version": 1.10, "mode": "0644" }""");
+        await session.Row("json").ClickAsync();
+        await session.ExpectTextAsync("\"pi\"");
+        await session.ClickTabAsync("YAML");
+        await Expect(session.ValuePanel).ToHaveTextAsync("pi: 3.14159265358979323846");
+    });
+
+    [Fact]
     public Task In_read_only_mode_nothing_can_be_changed() => browser.VisitAsync(new BrowserNewContextOptions(), async session =>
     {
         await session.Cluster.PutAsync("/colour", "red");

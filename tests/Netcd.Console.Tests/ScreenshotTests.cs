@@ -46,9 +46,7 @@ public sealed class ScreenshotTests(BrowserFixture browser)
 
         await session.V3.AddUserAsync("alice", role: "shop", ("READ", "/shop/", "/shop0"), ("READWRITE", "/shop/orders/", "/shop/orders0"));
         await session.ClickLinkAsync("Users");
-        await session.ClickButtonAsync("Turn on");
-        await session.FillAsync("Password of root", "x");
-        await session.ConfirmAsync("Turn on");
+        await session.TurnAuthOnAsync("x");
         await session.ExpectTextAsync("v3 authentication is on");
         await session.ExpectTextAsync("Read: prefix /shop/");
         await ScreenshotAsync(session.Page, "users");

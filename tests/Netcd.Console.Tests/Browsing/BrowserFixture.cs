@@ -64,6 +64,14 @@ public sealed class BrowserFixture : IAsyncLifetime
         await OpenAsync(options, page => test(new ConsoleSession(cluster, page)));
     }
 
+    /// <summary>Runs a test against a single member that needs more than flags.</summary>
+    internal async Task VisitNewMemberAsync(
+        BrowserNewContextOptions options, Func<ServerOptions, ServerOptions> configure, Func<ConsoleSession, Task> test)
+    {
+        await using var cluster = await ConsoleCluster.StartAsync(memberCount: 1, configure);
+        await OpenAsync(options, page => test(new ConsoleSession(cluster, page)));
+    }
+
     /// <summary>Runs a test on a blank page in a new browser context.</summary>
     internal async Task OpenAsync(BrowserNewContextOptions options, Func<IPage, Task> test)
     {

@@ -13,12 +13,15 @@ internal sealed class ConsoleCluster(ProcessCluster cluster) : IAsyncDisposable
 
     public V3TestClient V3 => new(Running[0].Running);
 
-    public static async Task<ConsoleCluster> StartAsync(int memberCount, params string[] flags) => new(await ProcessCluster.StartAsync(
-        ProcessClusterOptions.Of(ServerProgram.Netcd(typeof(ConsoleCluster).Assembly), memberCount) with
+    public static Task<ConsoleCluster> StartAsync(int memberCount, params string[] flags) =>
+        StartAsync(memberCount, options => options with { Extra = [.. options.Extra, .. flags] });
+
+    public static async Task<ConsoleCluster> StartAsync(int memberCount, Func<ServerOptions, ServerOptions> configure) =>
+        new(await ProcessCluster.StartAsync(ProcessClusterOptions.Of(ServerProgram.Netcd(typeof(ConsoleCluster).Assembly), memberCount) with
         {
             UsesV2 = false,
             Configure = options =>
-                options with { Extra = ["--console-urls", $"http://127.0.0.1:{FreePorts.Take()}", "--bcrypt-cost=4", .. flags] },
+                configure(options with { Extra = ["--console-urls", $"http://127.0.0.1:{FreePorts.Take()}", "--bcrypt-cost=4"] }),
         }));
 
     /// <summary>Returns the URL of a member's console.</summary>

@@ -56,6 +56,21 @@ internal sealed class ConsoleSession(ConsoleCluster cluster, IPage page)
         await ConfirmAsync("Log in");
     }
 
+    public async Task TurnAuthOnAsync(string rootPassword)
+    {
+        await ClickButtonAsync("Turn on");
+        await FillAsync("Password of root", rootPassword);
+        await FillAsync("Type it once more", rootPassword);
+        await ConfirmAsync("Turn on");
+    }
+
+    /// <summary>Confirms a deletion or a revocation.</summary>
+    public async Task DestroyAsync(string name, string button = "Delete")
+    {
+        await FillAsync("To confirm", name);
+        await ConfirmAsync(button);
+    }
+
     /// <summary>Clicks the button that closes a dialog.</summary>
     public Task ConfirmAsync(string button) => Dialog.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
 

@@ -22,7 +22,7 @@ public sealed class RenameAndImportTests(BrowserFixture browser)
         await session.ConfirmAsync("Dry run");
         await session.ExpectTextAsync("Nothing is written yet: 3 new");
         Assert.Null(await session.Cluster.ValueAsync("/shop/colour"));
-        await session.ConfirmAsync("Write 3 keys");
+        await session.ConfirmAsync("Rename 3 keys");
 
         await session.ExpectDialogClosedAsync();
         Assert.Equal("10.0.0.7", await session.Cluster.ValueAsync("/shop/db/host"));
@@ -47,7 +47,7 @@ public sealed class RenameAndImportTests(BrowserFixture browser)
         await session.ClickButtonAsync("Rename");
         await session.FillAsync("New path", "/shop");
         await session.ConfirmAsync("Dry run");
-        await session.ConfirmAsync("Write 1 key");
+        await session.ConfirmAsync("Rename 1 key");
         await session.ExpectTextAsync("Below /app there is still what was changed meanwhile, or is hidden.");
         Assert.Equal("text", await session.Cluster.ValueAsync("/shop/icon"));
         Assert.Null(await session.Cluster.ValueAsync("/app/icon"));
@@ -66,7 +66,7 @@ public sealed class RenameAndImportTests(BrowserFixture browser)
             await release.Task;
             await route.ContinueAsync();
         });
-        await session.ConfirmAsync("Write 20 keys");
+        await session.ConfirmAsync("Rename 20 keys");
         await session.ExpectTextAsync("0 of 20");
         await session.ConfirmAsync("Cancel");
         // The five writes in flight. The notice is visible for only a few seconds.
@@ -77,7 +77,7 @@ public sealed class RenameAndImportTests(BrowserFixture browser)
 
         await RenameAsync();
         await session.ExpectTextAsync("15 new · 5 unchanged");
-        await session.ConfirmAsync("Write 15 keys");
+        await session.ConfirmAsync("Rename 20 keys");
         await session.ExpectDialogClosedAsync();
         Assert.Equal("value-19", await session.Cluster.ValueAsync("/shop/k29"));
         Assert.Equal(404, (await session.Cluster.SendAsync(RawRequest.Get("/v2/keys/app"))).Status);

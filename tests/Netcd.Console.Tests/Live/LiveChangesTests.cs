@@ -27,14 +27,20 @@ public sealed class LiveChangesTests(BrowserFixture browser)
         await Expect(rows).ToContainTextAsync(["/app/colour"]);
 
         await session.ClickButtonAsync("Pause");
+        await session.Cluster.PutAsync("/jobs/2", "not counted");
         await session.Cluster.PutAsync("/app/colour", "green");
+        await session.ExpectTextAsync("Paused, 1 new change");
+        await rows.ClickAsync();
+        await Expect(session.ValuePanel).ToHaveTextAsync("green");
+        await session.Page.GoBackAsync();
         await session.ExpectTextAsync("Paused, 1 new change");
         await Expect(rows).ToHaveCountAsync(1);
 
         await session.ClickButtonAsync("Resume");
         await Expect(rows).ToHaveCountAsync(2);
-        await rows.First.ClickAsync();
-        await Expect(session.Page.GetByRole(AriaRole.Tabpanel)).ToHaveTextAsync("green");
+        await Expect(session.Main.Locator(".active")).ToContainTextAsync("red"); // The selection stays with its change.
+        await session.Page.GetByRole(AriaRole.Searchbox).FillAsync("ted"); // A part of "deleted".
+        await Expect(rows).ToHaveCountAsync(0);
     });
 
     [Fact]

@@ -32,6 +32,10 @@ public sealed class QuorumTests(BrowserFixture browser)
         await session.ExpectTextAsync("Nothing can be written");
         await session.ExpectTextAsync("No quorum: a write needs 2 members, and 1 can be reached.");
 
+        await session.Page.GotoAsync($"{ConsoleCluster.ConsoleUrl(watched)}#/v3/storage");
+        await session.ExpectTextAsync("Current revision");
+        await Expect(session.Page.GetByText("may still be applied")).ToHaveCountAsync(0);
+
         await session.Page.GotoAsync(ConsoleCluster.ConsoleUrl(watched));
         await session.Page.GetByRole(AriaRole.Treeitem, new() { Name = "setting" }).ClickAsync();
         await session.ExpectTextAsync("These keys may be old");
@@ -39,6 +43,28 @@ public sealed class QuorumTests(BrowserFixture browser)
 
         await leader.RestartAsync();
         await Expect(session.Page.GetByText("These keys may be old")).ToBeHiddenAsync();
+
+        await session.ClickLinkAsync("Members");
+        await session.ExpectTextAsync("2 of 3 voting members are reachable");
+        await watched.KillAsync();
+        await session.ExpectTextAsync("The state of the cluster is unknown");
+        await Expect(session.Main.Locator(".good")).ToHaveCountAsync(0);
+    });
+
+    [Fact]
+    public Task The_page_of_a_follower_moves_the_leadership() => browser.VisitAsync(async session =>
+    {
+        var leader = await session.Cluster.LeaderAsync();
+        var followers = session.Cluster.Members.Where(member => member != leader).ToList();
+        await session.Page.GotoAsync($"{ConsoleCluster.ConsoleUrl(followers[0])}#/v3/members");
+
+        foreach (var successor in new[] { followers[1], followers[0] })
+        {
+            await session.ClickButtonAsync($"Make leader: {successor.Name}");
+            await session.ConfirmAsync("Make leader");
+            await session.ExpectDialogClosedAsync();
+            Assert.Equal(successor, await session.Cluster.LeaderAsync());
+        }
     });
 
     [Fact]
@@ -68,7 +94,12 @@ public sealed class QuorumTests(BrowserFixture browser)
         await session.OpenAsync("members/");
         await Expect(session.Page.Locator(".large")).ToHaveTextAsync("1");
 
-        await session.ClickButtonAsync("Move n2");
+        await Expect(session.Main).ToContainTextAsync($"peer {session.Cluster.Members[1].Options.PeerUrl}");
+        await session.ClickButtonAsync("Remove n1");
+        await session.ExpectTextAsync("It serves this page, which then ends.");
+        await session.ConfirmAsync("Cancel");
+
+        await session.ClickButtonAsync("Change the peer URLs of n2");
         await session.ExpectTextAsync("Until then 0 more members may fail.");
         await session.ConfirmAsync("Cancel");
 
@@ -79,11 +110,14 @@ public sealed class QuorumTests(BrowserFixture browser)
         await session.ConfirmAsync("Add");
         await Expect(session.Dialog.Last).ToContainTextAsync($"--initial-advertise-peer-urls {peerUrl}");
         await session.ConfirmAsync("Close");
+        await session.ClickButtonAsync("Start command");
+        await Expect(session.Dialog).ToContainTextAsync($"--initial-advertise-peer-urls {peerUrl}");
+        await session.ConfirmAsync("Close");
 
         await session.ClickButtonAsync("Add a member");
         await session.FillAsync("Peer URLs", $"http://127.0.0.1:{FreePorts.Take()}");
         await session.ConfirmAsync("Add");
-        await Expect(session.Dialog.GetByRole(AriaRole.Alert)).ToContainTextAsync("learner"); // Rejected by the server.
+        await Expect(session.Dialog.GetByRole(AriaRole.Alert)).ToContainTextAsync("takes no further learner");
         await session.ConfirmAsync("Cancel");
 
         var added = session.Page.GetByRole(AriaRole.Row, new() { Name = "never started" });

@@ -18,9 +18,7 @@ public sealed class AccessTests(BrowserFixture browser)
         await session.Cluster.PutAsync("/app/colour", "red");
         await session.Cluster.PutAsync("/secret", "gold");
         await session.OpenAsync("users/");
-        await session.ClickButtonAsync("Turn on");
-        await session.FillAsync("Password of root", "r00t");
-        await session.ConfirmAsync("Turn on");
+        await session.TurnAuthOnAsync("r00t");
         await session.ExpectTextAsync("Authentication is on");
         await Expect(session.Page.Locator(".quorum.warn")).ToContainTextAsync("all v3 keys. To close the v3 API, start every member with");
 
@@ -51,6 +49,9 @@ public sealed class AccessTests(BrowserFixture browser)
         await session.ExpectTextAsync("Only root sees users and roles.");
         await session.Page.Locator("header").GetByRole(AriaRole.Button, new() { Name = "Log in" }).ClickAsync();
         await session.FillAsync("Name", "alice");
+        await session.FillAsync("Password", "wrong");
+        await session.ConfirmAsync("Log in");
+        await session.ExpectTextAsync("Wrong user name or password for v2.");
         await session.FillAsync("Password", "wonder");
         await session.ConfirmAsync("Log in");
         await session.ExpectDialogClosedAsync();
@@ -78,6 +79,9 @@ public sealed class AccessTests(BrowserFixture browser)
 
         await session.Page.Locator("header").GetByRole(AriaRole.Button, new() { Name = "Log in" }).ClickAsync();
         await session.FillAsync("Name", "root");
+        await session.FillAsync("Password", "wrong");
+        await session.ConfirmAsync("Log in");
+        await session.ExpectTextAsync("Wrong user name or password for v3.");
         await session.FillAsync("Password", "r00t");
         await session.ConfirmAsync("Log in");
         await session.ExpectDialogClosedAsync();

@@ -18,10 +18,10 @@ public sealed class V3EditingTests(BrowserFixture browser)
         await session.V3.PutAsync("config", "a=1\nb=1\nc=3", lease);
 
         await session.ClickButtonAsync("Save");
-        await session.ExpectTextAsync("Not saved: another client changed this key.");
+        await session.ExpectTextAsync("The changes merge cleanly.");
         Assert.Equal("a=1\nb=1\nc=3", await session.V3.ValueAsync("config"));
 
-        await session.ClickButtonAsync("Save");
+        await session.ConfirmAsync("Save this text");
         await session.ExpectTextAsync("Saved config");
         Assert.Equal("a=2\nb=1\nc=3", await session.V3.ValueAsync("config"));
         Assert.Equal(lease, await session.V3.LeaseOfAsync("config"));

@@ -25,6 +25,18 @@ public sealed class V3FolderTests(BrowserFixture browser)
         await Expect(session.Page).ToHaveURLAsync(new Regex("key=z(/|%2F)899$"));
     });
 
+    [Fact]
+    public Task A_key_far_into_a_folder_is_shown_in_the_tree_and_found_in_any_case() => browser.VisitAsync(async session =>
+    {
+        await session.V3.PutAllAsync(Enumerable.Range(0, 5200).Select(number => $"z/{number:d4}").Append("z/Last"));
+
+        await session.OpenAsync("v3/keys?key=z/Last");
+
+        await Expect(session.Row("Last")).ToBeInViewportAsync();
+        await session.Main.GetByRole(AriaRole.Searchbox).FillAsync(" LAST ");
+        await session.ExpectRowsAsync("z/Last");
+    });
+
     [Theory]
     [InlineData("v3/keys?key=/k")]
     [InlineData("keys/k")]

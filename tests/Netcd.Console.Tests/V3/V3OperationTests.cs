@@ -20,18 +20,18 @@ public sealed class V3OperationTests(BrowserFixture browser)
         var lease = await session.V3.LeaseOfAsync("worker/1");
         await session.V3.PutAsync("worker/2", "", lease);
 
-        await session.ClickLinkAsync($"{lease:x}");
+        await session.ClickLinkAsync($"{lease:x16}");
         await Expect(session.Main.GetByRole(AriaRole.Listitem)).ToHaveTextAsync(["worker/1", "worker/2"]);
         await session.ClickLinkAsync("Leases");
-        await Expect(session.Main.GetByRole(AriaRole.Row, new() { Name = $"{lease:x}" })).ToContainTextAsync("1 h 0 min");
+        await Expect(session.Main.GetByRole(AriaRole.Row, new() { Name = $"{lease:x16}" })).ToContainTextAsync("1 h 0 min");
         await session.Main.GetByRole(AriaRole.Searchbox).FillAsync("0x?");
         await session.Page.Keyboard.PressAsync("Enter");
-        await session.ExpectTextAsync("\"0x?\" is not a lease ID");
+        await session.ExpectTextAsync("\"0x?\" is neither the ID of a lease");
 
-        await session.OpenAsync($"v3/leases?lease={lease:x}");
+        await session.OpenAsync($"v3/leases?lease={lease:x16}");
         await session.ClickButtonAsync("Revoke");
         await session.ExpectTextAsync("2 keys will be deleted.");
-        await session.FillAsync("To confirm", $"{lease:x}");
+        await session.FillAsync("To confirm", $"{lease:x16}");
         await session.ConfirmAsync("Revoke");
         await session.ExpectDialogClosedAsync();
         Assert.Null(await session.V3.ValueAsync("worker/2"));
@@ -59,7 +59,7 @@ public sealed class V3OperationTests(BrowserFixture browser)
             .ToHaveTextAsync(["/big/", "1", "300 kB", "67%"]);
 
         await session.ClickButtonAsync("Compact");
-        await session.FillAsync("Revision", "99");
+        await session.FillAsync("Revision", "1,452");
         await session.ConfirmAsync("Compact");
         await session.ExpectTextAsync("This revision does not exist yet.");
         await session.FillAsync("Revision", "4");
@@ -75,10 +75,10 @@ public sealed class V3OperationTests(BrowserFixture browser)
         await session.ClickLinkAsync("Members");
         await Expect(session.Main.GetByRole(AriaRole.Row, new() { Name = "n1" })).ToContainTextAsync(
             session.Cluster.Members[0].Options.ClientUrl);
-        await session.ClickButtonAsync("Move n1");
+        await session.ClickButtonAsync("Change the peer URLs of n1");
         var peerUrl = $"http://127.0.0.1:{FreePorts.Take()}";
         await session.FillAsync("Peer URLs", peerUrl);
-        await session.ConfirmAsync("Move");
+        await session.ConfirmAsync("Save");
         await session.ExpectDialogClosedAsync();
         Assert.Equal(peerUrl, $"{(await session.V3.CallAsync("cluster/member/list", new { }))["members"]![0]!["peerURLs"]![0]}");
         await session.OpenAsync("keys/");
@@ -118,9 +118,7 @@ public sealed class V3OperationTests(BrowserFixture browser)
         await session.FillAsync("Password", "wonder");
         await session.Dialog.GetByLabel("app").CheckAsync();
         await session.ConfirmAsync("Save");
-        await session.ClickButtonAsync("Turn on");
-        await session.FillAsync("Password of root", "r00t");
-        await session.ConfirmAsync("Turn on");
+        await session.TurnAuthOnAsync("r00t");
         await session.ExpectTextAsync("Read and write: key shared/b");
         await session.Page.GetByRole(AriaRole.Button, new() { Name = "Log out root" }).ClickAsync();
         await session.ClickLinkAsync("Keys");

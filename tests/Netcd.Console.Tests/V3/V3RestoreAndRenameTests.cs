@@ -18,7 +18,7 @@ public sealed class V3RestoreAndRenameTests(BrowserFixture browser)
         await session.ClickTabAsync("History");
         await session.ValuePanel.Locator("summary").Nth(1).ClickAsync();
         await session.ValuePanel.Locator("li").Nth(1).GetByRole(AriaRole.Button, new() { Name = "Restore revision" }).ClickAsync();
-        await session.ExpectTextAsync($"The key keeps its lease {lease:x}.");
+        await session.ExpectTextAsync($"The key keeps its lease {lease:x16}.");
         await v3.PutAsync("config", "theirs", lease);
 
         await session.ConfirmAsync("Restore");

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Microsoft.Playwright;
 using Netcd.Console.Tests.Browsing;
+using Netcd.TestKit.Network;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 using static Microsoft.Playwright.Assertions;
@@ -14,11 +15,11 @@ public sealed class V3UndoTests(BrowserFixture browser) : IDisposable
     /// <summary>A zone without summer time, so that every local time is one point in time.</summary>
     private static readonly TimeSpan Tokyo = TimeSpan.FromHours(9);
 
-    private readonly TemporaryDirectory _backup = new();
+    private readonly S3Mock _bucket = new();
 
     private static BrowserNewContextOptions InTokyo => new() { TimezoneId = "Asia/Tokyo" };
 
-    public void Dispose() => _backup.Dispose();
+    public void Dispose() => _bucket.Dispose();
 
     [Fact]
     public Task A_folder_goes_back_to_a_time_in_the_members_history() => browser.VisitAsync(InTokyo, async session =>
@@ -73,8 +74,8 @@ public sealed class V3UndoTests(BrowserFixture browser) : IDisposable
     });
 
     [Fact]
-    public Task After_a_compaction_only_root_gets_a_folder_back_from_the_backup() =>
-        browser.VisitNewClusterAsync(InTokyo, memberCount: 1, async session =>
+    public Task After_a_compaction_only_root_gets_a_folder_back_from_the_bucket() =>
+        browser.VisitNewMemberAsync(InTokyo, WithBucket, async session =>
     {
         var v3 = session.V3;
         await WaitForBackupAsync(session);
@@ -104,7 +105,35 @@ public sealed class V3UndoTests(BrowserFixture browser) : IDisposable
         await session.ExpectTextAsync("2 keys put back");
         var root = await v3.LogInAsync("root", "x");
         Assert.Equal(("precious", 300_000), (await root.ValueAsync("/app/a"), (await root.ValueAsync("/app/large"))?.Length));
-    }, $"--backup-url={_backup.Path}");
+    });
+
+    [Fact]
+    public Task A_deleted_key_without_a_slash_has_its_history_and_goes_back() => browser.VisitAsync(InTokyo, async session =>
+    {
+        var v3 = session.V3;
+        await v3.PutAsync("lone", "first");
+        await v3.DeleteAsync("lone");
+        var time = await WaitForSecondAsync(session, await v3.PutAsync("lone", "second"));
+        await v3.DeleteAsync("lone");
+        await v3.PutAsync("lone-wolf", "stays");
+        await session.OpenAsync("v3/keys?key=lone");
+
+        foreach (var value in (string[])["second", "first"])
+        {
+            await session.ClickButtonAsync("Look for a deleted key of this name");
+            await Expect(session.Main.Locator("summary").Last).ToContainTextAsync(value);
+        }
+
+        await session.ClickButtonAsync("Go back in time…");
+        await session.FillAsync("Time", Local(time));
+        await session.ConfirmAsync("Show the difference");
+        await session.ConfirmAsync("Put 1 key back");
+        await Expect(session.ValuePanel).ToHaveTextAsync("second");
+        Assert.Equal("stays", await v3.ValueAsync("lone-wolf"));
+    });
+
+    private ServerOptions WithBucket(ServerOptions options) =>
+        options with { Extra = [.. options.Extra, $"--backup-url=s3://{S3Mock.Bucket}/prod"], Environment = _bucket.Variables };
 
     private static string Local(DateTimeOffset time) =>
         time.ToOffset(Tokyo).ToString(time.Second == 0 ? "yyyy-MM-dd'T'HH:mm" : "s", CultureInfo.InvariantCulture);

@@ -50,8 +50,8 @@ public sealed class V3ValueTests(BrowserFixture browser)
     [Fact]
     public Task Kubernetes_objects_appear_as_kubectl_prints_them_and_their_history_masks_secrets() => browser.VisitAsync(async session =>
     {
-        await session.V3.PutAsync("a", Secret("old", manager: "helm"));
-        var revision = await session.V3.PutAsync("a", Secret("new", manager: "kubectl"));
+        await session.V3.PutAsync("a", Secret("\u00ff", manager: "helm"));
+        var revision = await session.V3.PutAsync("a", Secret("\u00c3\u00bf", manager: "kubectl"));
         await session.V3.PutAsync("b", """{"apiVersion":"example.org/v1","kind":"Widget","metadata":{"name":"blue"}}""");
         await session.V3.PutAsync("c", "k8s:enc:aescbc:v1:key1:\u00ff");
         await session.V3.PutAsync("d", "k8s\0\n\u00ff\u00ff");
@@ -65,7 +65,7 @@ public sealed class V3ValueTests(BrowserFixture browser)
         await Expect(session.ValuePanel).ToHaveTextAsync($"""
             apiVersion: v1
             data:
-              password: bmV3
+              password: w78=
             kind: Secret
             metadata:
               field 99: later

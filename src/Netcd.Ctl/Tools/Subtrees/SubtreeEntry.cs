@@ -12,6 +12,9 @@ internal sealed record SubtreeEntry(string Path, string? Value, long? TimeToLive
 {
     public bool IsDirectory => Value is null;
 
+    /// <summary>Whether it is in a file only to say which folder that is from.</summary>
+    public bool IsOnlyNote { get; init; }
+
     /// <summary>Whether the v2 API has hidden bytes of its name or value.</summary>
     public bool IsUnreadable => InvalidUtf8.IsIn(Path) || InvalidUtf8.IsIn(Value);
 

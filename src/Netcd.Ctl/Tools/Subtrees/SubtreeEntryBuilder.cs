@@ -13,6 +13,7 @@ internal sealed class SubtreeEntryBuilder(string path, bool isV3)
     private string? _value;
     private long? _timeToLive;
     private bool _isDirectory;
+    private bool _namesFolder;
 
     /// <exception cref="FormatException">The field is unknown, or its value is invalid.</exception>
     public void SetField(string field, string text)
@@ -37,6 +38,11 @@ internal sealed class SubtreeEntryBuilder(string path, bool isV3)
                 break;
             case "dir" when bool.TryParse(text, out var isDirectory):
                 _isDirectory = isDirectory;
+                break;
+            case "folder" when path is "": // The console notes where its export is from, and which keys share a lease.
+                _namesFolder = true;
+                break;
+            case "leaseName":
                 break;
             case "ttl" or "dir":
                 throw new FormatException(
@@ -67,7 +73,7 @@ internal sealed class SubtreeEntryBuilder(string path, bool isV3)
 
         return _isDirectory && _value is not null
             ? throw new FormatException($"key {path}: a directory has no value")
-            : new SubtreeEntry(name, _value, _timeToLive);
+            : new SubtreeEntry(name, _value, _timeToLive) { IsOnlyNote = isV3 && _namesFolder && _isDirectory };
     }
 
     private string Decode(string field, string text) => Base64.IsValid(text)

@@ -14,6 +14,6 @@ internal static class SubtreeFile
             : SubtreeYaml.Read(text, isV3);
         return entries.CountBy(entry => entry.Path).FirstOrDefault(path => path.Value > 1) is { Key: { } duplicate }
             ? throw new FormatException($"key {duplicate} is there twice")
-            : entries;
+            : [.. entries.Where(static entry => !entry.IsOnlyNote)];
     }
 }

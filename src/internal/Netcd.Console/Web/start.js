@@ -1,50 +1,51 @@
 // The page: what stands around the views, and what they share.
-import { isOn } from './api/auth.js';
-import { allowWriting, explain, logIn, logOut, NoAnswer, request, user } from './api/client.js';
-import { hasV3Auth, readCluster, slowMs } from './api/cluster.js';
+import { encodeUtf8 } from './api/bytes.js';
+import { allowWriting, logOut, request, user } from './api/client.js';
 import { findDefaultApi } from './api/default-api.js';
 import { Feed } from './api/feed.js';
 import { takeTurns } from './api/turns.js';
-import { isAuthEnabled } from './api/v3/auth.js';
-import { authenticate } from './api/v3/gateway.js';
+import { v2Store } from './editing/v2-store.js';
 import { keysView } from './keys/keys-view.js';
 import { placeOf, Tree } from './keys/tree.js';
-import { Changes } from './live/changes.js';
-import { liveView } from './live/live-view.js';
+import { ChangeLog } from './live/change-log.js';
+import { changesView } from './live/changes-view.js';
 import { membersView } from './members/members-view.js';
-import { ask, field } from './parts/dialog.js';
+import { Banners } from './page/banners.js';
+import { askForLogin } from './page/login-dialog.js';
+import { Status } from './page/status.js';
+import { ask, field, mayDiscard, staysOpen, tell } from './parts/dialog.js';
 import { fill, h, named } from './parts/element.js';
 import { prefer, preference } from './parts/preferences.js';
-import { isPressed, whenReleased } from './parts/press.js';
+import { update } from './parts/update.js';
 import { currentLanguage, languageNames, speak, t } from './parts/words.js';
-import { passwordField, usersView } from './users/users-view.js';
+import { usersView } from './users/users-view.js';
 import { V3Session } from './v3/session.js';
 import { v3Views } from './v3/views.js';
 
+const liveView = () => changesView(
+  page, page.changes, async () => page.feedState.isLogin && Promise.reject(new Error(t('feedRefused', { path: page.watched }))),
+  ({ key }) => v2Store.show({ key }));
 const views = { v2: { keys: keysView, live: liveView, members: membersView, users: usersView }, v3: v3Views };
 const viewsAtLearner = ['keys', 'members']; // The others need a watch, or a call that only a voter serves.
-const clusterRefreshMs = 3000;
+
+/** As many characters of a changed value are kept. */
+const changeTextMax = 2000;
 
 /** What all views share. */
 const page = {
   tree: null,
-  changes: new Changes(),
-  cluster: null,
-  clusterProblem: null,
-  feedState: 'waiting',
-  isAuthOn: false,
-  isV3AuthOn: false,
+  changes: new ChangeLog(),
+  status: new Status({ onchange: drawStatus, onrestore, refreshView }),
+  feedState: 'live',
   watched: '/', // What the changes are followed of.
   placeIn: placeOf,
   go: (place) => {
     location.hash = `#/${place.split('/').map(encodeURIComponent).join('/')}`;
   },
-  refreshCluster,
-  askForLogin,
-  drawHeader: () => whenReleased(header, drawHeader),
+  askForLogin: () => mayLeave() && askForLogin(api, startAnew),
   drawSoon,
   restart: startAnew,
-  v3: new V3Session(drawSoon),
+  v3: new V3Session(drawSoon, onrestore),
 };
 
 let api = null; // Null until the address or the data has decided.
@@ -53,32 +54,33 @@ let mayFollow = true;
 let view = null;
 let drawing = null;
 let isFollowing = false;
-let [looking, lookedAt] = [null, 0];
-let isSlow = false;
+let [wasLearner, isTreeOld] = [false, false];
+let reloadedIn = 0; // Keys that no feed covers are read again in each round.
+let restoredAt = -Infinity;
 let shownPlace = location.hash;
 
 const header = h('header');
-const warning = h('div', { class: 'banner', role: 'alert', hidden: true });
 const main = h('main', { id: 'main', tabindex: -1 });
+const banners = new Banners(page.status, main);
 
 const takeOver = {
   onevent: (event) => {
-    page.changes.add({ event });
+    const { key, value = '', modifiedIndex: revision } = event.node;
+    page.changes.add({ revision, key: encodeUtf8(key), action: event.action, text: [...value.slice(0, changeTextMax)].join('') });
     page.tree.apply(event);
     view?.onevent?.(event);
     drawSoon();
   },
   onlost: (lost) => {
-    page.changes.add({ lost });
-    page.tree.reload().catch(() => {});
-    drawSoon();
+    page.changes.note('historyLost', lost);
+    reload();
   },
+  onrestore,
 };
 const feed = new Feed({
   ...takeOver,
   onstate: (state) => {
     page.feedState = state;
-    drawWarning();
   },
 });
 
@@ -93,7 +95,7 @@ page.tree = new Tree({
       if (hidden !== hiddenFeed.path) {
         hiddenFeed.start(hidden, index, await isNetcd());
       }
-    } else if (!isFollowing) {
+    } else if (!isFollowing || (path !== page.watched && page.watched.startsWith(path.replace(/\/?$/, '/')))) {
       isFollowing = true;
       page.watched = path;
       feed.start(path, index, await isNetcd());
@@ -101,15 +103,13 @@ page.tree = new Tree({
   },
 });
 
-document.body.append(header, warning, main, h('div', { id: 'notices', role: 'status' }));
+document.body.append(header, banners.element, main, h('div', { id: 'notices', role: 'status' }));
 window.addEventListener('hashchange', show);
 window.addEventListener('beforeunload', (event) => {
-  if (view?.isUnsaved?.()) {
+  if (view?.isUnsaved?.() || document.querySelector('dialog .typed')) {
     event.preventDefault(); // The browser asks.
   }
 });
-document.addEventListener('visibilitychange', look);
-setInterval(look, clusterRefreshMs);
 takeTurns((isAllowed) => {
   mayFollow = isAllowed;
   pauseFeeds();
@@ -118,12 +118,11 @@ setColours(preference('colours') ?? 'auto');
 setReadOnly(preference('readOnly') === 'yes');
 drawHeader();
 show();
-readAuthState();
-refreshCluster();
+page.status.start();
 
 /** Shows what the address says: the view, and in it a key. */
 function show() {
-  if (location.hash !== shownPlace && view?.isUnsaved?.() && !window.confirm(t('leaveUnsaved'))) {
+  if (location.hash !== shownPlace && !mayLeave()) {
     history.replaceState(null, '', shownPlace);
     return;
   }
@@ -136,7 +135,7 @@ function show() {
   const [name, ...rest] = v3Name === undefined ? placeNow() : [v3Name];
   const wantedApi = v3Name === undefined ? 'v2' : 'v3';
   const wanted = Object.hasOwn(views[wantedApi], name) ? name : 'keys';
-  if (page.cluster?.isLearner && (wantedApi !== 'v3' || !viewsAtLearner.includes(wanted))) {
+  if (wasLearner && (wantedApi !== 'v3' || !viewsAtLearner.includes(wanted))) {
     location.replace(addressOf('v3', wanted === 'members' ? wanted : 'keys'));
     return;
   }
@@ -145,8 +144,7 @@ function show() {
     view?.close?.();
     view = Object.assign(views[api][wanted](page), { name: wanted });
     fill(main, h('h1', { class: 'unseen' }, t(wanted)), view.element);
-    drawHeader();
-    drawWarning();
+    drawStatus();
     pauseFeeds();
   }
   view.open(`/${rest.join('/')}`);
@@ -155,6 +153,10 @@ function show() {
   } else if (!hasBegunV2) {
     begin();
   }
+}
+
+function mayLeave() {
+  return mayDiscard(view?.isUnsaved?.());
 }
 
 function addressOf(apiName, viewName) {
@@ -184,27 +186,59 @@ function placeNow() {
   }
 }
 
-function readAuthState() {
-  isOn().then((isAuthOn) => {
-    page.isAuthOn = isAuthOn;
-    page.drawHeader();
-  }, () => {});
-  isAuthEnabled().then((isV3AuthOn) => {
-    if (isV3AuthOn !== page.isV3AuthOn) {
-      page.isV3AuthOn = isV3AuthOn;
-      page.drawHeader();
-    }
-  });
-}
-
 /** Reads the keys at the top, in whatever view one begins. */
 function begin() {
   hasBegunV2 = true;
   page.tree.open(page.tree.root).catch((failure) => {
     page.feedState = failure;
-    view?.draw?.();
-    drawWarning();
+    drawStatus();
   });
+}
+
+/** Reads the v2 keys again, since changes were missed. Until that succeeds, the page says that they may be old. */
+async function reload() {
+  isTreeOld = await page.tree.reload().then(() => false, () => true);
+  if (api === 'v2') {
+    view?.reload?.();
+  }
+  drawSoon();
+}
+
+/** The status and both feeds may each notice it. */
+function onrestore() {
+  if (performance.now() - restoredAt > 10_000) {
+    restoredAt = performance.now();
+    tell(t('restoredNotice'));
+    page.changes.note('restoredNotice');
+    page.v3.log.note('restoredNotice');
+  }
+  page.v3.restart();
+  stopFeeds();
+  if (hasBegunV2) {
+    reload();
+  }
+}
+
+function stopFeeds() {
+  feed.stop();
+  hiddenFeed.stop();
+  isFollowing = false;
+}
+
+/** Tries again what has failed, and lets the view read what no feed brings. */
+async function refreshView() {
+  if (api === null) {
+    return;
+  }
+  const hasFailed = page.feedState instanceof Error;
+  if (api === 'v3') {
+    await page.v3.check(page.status.v3AuthVersion).catch(() => {});
+  } else if (isTreeOld || ((hasFailed || page.watched !== '/') && reloadedIn !== page.status.round)) {
+    reloadedIn = page.status.round;
+    isFollowing &&= !hasFailed;
+    await reload();
+  }
+  await view?.refresh();
 }
 
 function isNetcd() {
@@ -216,67 +250,25 @@ function hiddenPart(path) {
   return path.match(/^(?:\/[^_/][^/]*)*\/_[^/]*/)?.[0] ?? null;
 }
 
-/** Who has not answered since the last look is slow, and is not asked twice. */
-function look() {
-  if (looking) {
-    isSlow = performance.now() - lookedAt > slowMs;
-    drawWarning();
-  } else if (!document.hidden) {
-    refreshCluster();
-  }
-}
-
-async function refreshCluster() {
-  await looking?.catch(() => {}); // It may have begun before the change that somebody wants to see.
-  lookedAt = performance.now();
-  looking = readCluster();
-  const wasLearner = Boolean(page.cluster?.isLearner);
-  try {
-    page.cluster = await looking;
-    page.clusterProblem = null;
-  } catch (failure) {
-    page.clusterProblem = failure;
-  }
-  looking = null;
-  isSlow = false;
-  if (wasLearner !== Boolean(page.cluster?.isLearner)) {
-    document.documentElement.classList.toggle('learner', !wasLearner);
-    page.drawHeader();
+function drawStatus() {
+  const { cluster, isStale } = page.status;
+  if (wasLearner !== Boolean(cluster?.isLearner)) {
+    wasLearner = document.documentElement.classList.toggle('learner', !wasLearner);
     show();
   }
-  drawWarning();
-  whenReleased(header, drawState);
-  view?.oncluster?.();
+  const feedState = api !== 'v2' ? page.v3.isBroken && 'waiting' : isTreeOld ? 'waiting' : page.feedState;
+  main.classList.toggle('stale', isStale);
+  banners.draw(feedState);
+  drawHeader();
+  view?.onstatus?.();
 }
 
-/** One sentence for what is wrong, and what still works. */
-function drawWarning() {
-  const { cluster, clusterProblem: problem } = page;
-  const text = problem instanceof NoAnswer ? t(problem.isSlow ? 'bannerSlow' : 'bannerUnreachable')
-    : problem ? explain(problem)
-      : !cluster ? (isSlow ? t('bannerSlow') : '')
-        : cluster.leader === '' ? t(cluster.reachable < cluster.quorum ? 'bannerNoQuorum' : 'bannerNoLeader', { n: cluster.quorum, reachable: cluster.reachable })
-          : isSlow || cluster.isSlow ? t('bannerSlow')
-            : api === 'v2' && page.feedState instanceof Error && page.feedState.isLogin ? t(user() ? 'bannerSome' : 'bannerLogin', { user: user() })
-              : cluster.isDamaged ? t('bannerDamaged') : cluster.wasRepaired ? t('bannerRepaired') : cluster.isLearner ? t('bannerLearner') : '';
-  if (warning.textContent === text) {
-    return; // Said once, not at every look.
-  }
-  if (isPressed(main)) {
-    requestAnimationFrame(drawWarning); // The banner would move the view from under the pointer.
-  } else {
-    fill(warning, text);
-    warning.hidden = text === '';
-  }
-}
-
-function drawState() {
-  const { cluster, clusterProblem } = page;
-  const state = header.querySelector('.state');
-  const leader = cluster?.members.find(({ isLeader }) => isLeader);
-  const isWell = !clusterProblem && leader;
-  state.className = `state ${!isWell ? 'bad' : cluster.mayLose === 0 && cluster.voters > 1 ? 'warn' : 'good'}`;
-  fill(state, isWell ? [t('leads'), ' ', named(leader.name)] : t(clusterProblem ? 'noAnswer' : 'noLeader'));
+function stateLink() {
+  const { cluster, problem, isStale } = page.status;
+  const leader = !isStale && cluster?.members.find(({ isLeader }) => isLeader);
+  const grade = !cluster && !isStale ? '' : !leader ? 'bad' : cluster.mayLose === 0 && cluster.voters > 1 ? 'warn' : 'good';
+  return h('a', { class: ['state', grade], href: addressOf(api, 'members') },
+    leader ? [t('leads'), ' ', named(leader.name)] : t(problem ? 'noAnswer' : isStale ? 'unknown' : cluster ? 'noLeader' : 'loading'));
 }
 
 function drawHeader() {
@@ -284,52 +276,28 @@ function drawHeader() {
   const apiLink = (name) => h('a', {
     href: addressOf(name, Object.hasOwn(views[name], view?.name) ? view.name : 'keys'), 'aria-current': api === name && 'true',
   }, name);
-  fill(header,
+  update(header,
     h('a', { class: 'skip', href: '#main', onclick: (event) => { event.preventDefault(); main.focus(); } }, t('skip')),
     h('strong', { class: 'brand' }, 'netcd'),
     h('div', { class: 'apis needs-voter', role: 'group', 'aria-label': 'API' }, Object.keys(views).map(apiLink)),
-    h('nav', { 'aria-label': t('views') }, Object.keys(views[api] ?? {}).filter((name) => !page.cluster?.isLearner || viewsAtLearner.includes(name)).map(tab)),
-    h('a', { class: 'state', href: addressOf(api, 'members') }, t('loading')),
-    (user() || page.isAuthOn || page.isV3AuthOn) && h('button', { type: 'button', class: 'quiet', onclick: user() ? leave : askForLogin }, user() ? [t('logOut'), ' ', named(user())] : t('logIn')),
+    h('nav', { 'aria-label': t('views') }, Object.keys(views[api] ?? {}).filter((name) => !wasLearner || viewsAtLearner.includes(name)).map(tab)),
+    stateLink(),
+    (user() || page.status.isV2AuthOn || page.status.isV3AuthOn) && h('button', { type: 'button', class: 'quiet', onclick: user() ? leave : page.askForLogin, 'data-key': 'login' }, user() ? [t('logOut'), ' ', named(user())] : t('logIn')),
     h('button', { type: 'button', class: 'quiet', onclick: settings }, t('settings')));
   document.title = `${t(view?.name ?? 'keys')} · netcd`;
-  if (page.cluster) {
-    drawState();
-  }
-}
-
-function askForLogin() {
-  ask({
-    title: t('logIn'),
-    action: t('logIn'),
-    body: [
-      field(t('name'), h('input', { name: 'name', required: true, autocomplete: 'username', autocapitalize: 'none', spellcheck: 'false' })),
-      passwordField(t('password'), 'current-password', '', true),
-      h('p', { class: 'hint' }, t('loginHint')),
-    ],
-    act: async (data) => {
-      if (api === 'v3') {
-        await authenticate(data.get('name'), data.get('password'));
-      } else if (!await isOn() && !await hasV3Auth()) {
-        throw new Error(t('loginOff'));
-      }
-      logIn(data.get('name'), data.get('password'));
-      startAnew();
-    },
-  });
 }
 
 function leave() {
-  logOut();
-  startAnew();
+  if (mayLeave()) {
+    logOut();
+    startAnew();
+  }
 }
 
 /** Another user may see other things: nothing of what was read stays. */
 function startAnew() {
-  feed.stop();
-  hiddenFeed.stop();
-  isFollowing = false;
-  page.changes = new Changes();
+  stopFeeds();
+  Object.assign(page, { changes: new ChangeLog(), feedState: 'live' });
   page.tree.root.children = null;
   page.tree.filter = null;
   page.v3.reset();
@@ -337,8 +305,7 @@ function startAnew() {
   view?.close?.();
   view = null;
   show();
-  readAuthState();
-  drawHeader();
+  page.status.refresh();
 }
 
 function settings() {
@@ -354,15 +321,19 @@ function settings() {
       h('p', { class: 'hint' }, t('readOnlyHint')),
     ],
     act: (data) => {
+      const isOtherLanguage = data.get('language') !== currentLanguage();
+      if (isOtherLanguage && !mayLeave()) {
+        return staysOpen;
+      }
       setColours(data.get('colours'));
       setReadOnly(data.has('readOnly'));
-      if (data.get('language') !== currentLanguage()) {
+      if (isOtherLanguage) {
         speak(data.get('language'));
         view?.close?.();
         view = null;
         show();
-        drawWarning();
       }
+      return null;
     },
   });
 }

@@ -1,10 +1,22 @@
 // Users and roles as the v2 API has them.
-import { request } from './client.js';
+import { t } from '../parts/words.js';
+import { basicHeader, request } from './client.js';
 
 const user = (name) => `v2/auth/users/${encodeURIComponent(name)}`;
 const role = (name) => `v2/auth/roles/${encodeURIComponent(name)}`;
 
 export const isOn = async () => (await request('GET', 'v2/auth/enable')).body.enabled;
+
+/** etcd refuses a wrong password as it does a missing permission, so there only that of root can be checked. */
+export async function checkPassword(name, password) {
+  const options = { authorization: basicHeader(name, password) };
+  await request('GET', 'netcd/login', options)
+    .catch((failure) => (failure.status !== 404 ? Promise.reject(failure) : name === 'root' && request('GET', user(name), options)))
+    .catch((failure) => Promise.reject(failure.isLogin ? new Error(t('failLogin')) : failure));
+}
+
+/** Whether the member gives a guest no v2 key, as under v3 authentication. */
+export const isClosedToGuests = () => request('GET', 'v2/keys/_', { authorization: '' }).then(() => false, (failure) => failure.isLogin);
 
 export const turn = (on) => request(on ? 'PUT' : 'DELETE', 'v2/auth/enable');
 

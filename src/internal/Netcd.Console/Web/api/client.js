@@ -1,5 +1,6 @@
 // Requests to the member, and what can become of them. Nothing here is repeated by itself.
 import { t } from '../parts/words.js';
+import { explainRefusal } from './refusals.js';
 
 /** The API stands beside the console, also where a proxy has put a path before both. */
 const root = new URL('..', document.baseURI);
@@ -27,9 +28,10 @@ export const user = () => login?.name ?? null;
 
 /** From here on requests are in this user's name. The password stays in this variable. */
 export function logIn(name, password) {
-  const text = new TextEncoder().encode(`${name}:${password}`);
-  login = { name, password, header: `Basic ${btoa(String.fromCharCode(...text))}` };
+  login = { name, password, header: basicHeader(name, password) };
 }
+
+export const basicHeader = (name, password) => `Basic ${btoa(String.fromCharCode(...new TextEncoder().encode(`${name}:${password}`)))}`;
 
 /** Returns the name and password, with which v3 gets its tokens; null for a guest. */
 export const currentLogin = () => login;
@@ -76,7 +78,7 @@ export function explain(failure) {
     return failure.detail; // It has the code of a timeout, but nothing was proposed.
   }
   const known = { 100: 'failNotFound', 101: 'failChanged', 102: 'failIsDirectory', 104: 'failNotDirectory', 105: 'failExists', 108: 'failNotEmpty', 300: 'failNoQuorum' }[failure.code];
-  return known ? t(known, { key: failure.detail }) : [failure.message, failure.detail].filter(Boolean).join(': ');
+  return known ? t(known, { key: failure.detail }) : explainRefusal([failure.message, failure.detail].filter(Boolean).join(': '));
 }
 
 /** The response of a successful request, its body unread. */

@@ -38,7 +38,8 @@ async function ownAccount() {
     const { body } = await request('GET', 'netcd/members');
     const { leader, voters, quorum, reachableVoters: reachable, mayLose, members } = body;
     const isLearner = members.some(({ id, role }) => id === body.self?.id && role === 'learner');
-    return { leader, voters, quorum, reachable, mayLose, members, isLearner, isDamaged: body.self?.damaged, wasRepaired: body.self?.repaired };
+    const history = body.historyId?.match(/^[1-9a-f]\w*/)?.[0]; // It is 0 until a leader has chosen it.
+    return { leader, voters, quorum, reachable, mayLose, members, isLearner, history, selfId: body.self?.id, isDamaged: body.self?.damaged, wasRepaired: body.self?.repaired };
   } catch (failure) {
     if (failure.status === 404) {
       return null;
@@ -49,9 +50,6 @@ async function ownAccount() {
 
 /** Whether this member is a netcd that serves the v3 API, whose keys no authentication protects. */
 export const servesV3 = () => request('GET', 'netcd/members').then(({ body }) => !body.self?.v3Auth && (body.self?.servesV3 ?? 'v3Revision' in body), () => false);
-
-/** Whether v3 authentication is on. Its root then logs in to change members. */
-export const hasV3Auth = () => request('GET', 'netcd/members').then(({ body }) => body.self?.v3Auth === true, () => false);
 
 /** etcd tells only who belongs to the cluster and who leads: whether the others are there, each has to say itself. */
 async function askAll(members) {
@@ -107,6 +105,17 @@ async function readDirectly(clientURLs) {
   return null;
 }
 
+/** Gives a function that finds a series in this member's metrics, or null. */
+export async function readMetrics() {
+  const text = await open('GET', 'metrics').then((response) => response.text(), (failure) => (failure instanceof NoAnswer ? Promise.reject(failure) : ''));
+  return (name) => metricIn(text, name);
+}
+
+function metricIn(text, name) {
+  const start = `\n${text}`.indexOf(`\n${name} `);
+  return start < 0 ? null : parseFloat(text.slice(start + name.length, start + name.length + 40));
+}
+
 /** How far a member's clock is ahead of this one: it tells since when it has had its leader, and for how long. */
 async function clockOf(response) {
   const { leaderInfo } = await response.json();
@@ -122,10 +131,7 @@ function goDurationMs(text) {
 
 /** A few figures of the metrics. */
 function figuresOf(text) {
-  const value = (name) => {
-    const found = text.match(new RegExp(`^${name} (\\S+)$`, 'm'));
-    return found ? Number(found[1]) : null;
-  };
+  const value = (name) => metricIn(text, name);
   const syncs = value('etcd_disk_wal_fsync_duration_seconds_count');
   const [, commit, netcdVersion] = text.match(/^netcd_build_info\{commit="([^"]*)",version="([^"]*)"\}/m) ?? [];
   return {

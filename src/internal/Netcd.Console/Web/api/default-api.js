@@ -1,7 +1,7 @@
 // Chooses the API that the page opens on.
 import { isOn } from './auth.js';
 import { request } from './client.js';
-import { prefixRange } from './v3/bytes.js';
+import { prefixRange } from './bytes.js';
 import { isV3Error } from './v3/gateway.js';
 import { countKeys } from './v3/kv.js';
 import { isAtLearner } from './v3/range.js';

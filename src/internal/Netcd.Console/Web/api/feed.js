@@ -16,10 +16,11 @@ export class Feed {
   /**
    * @param options.onevent gets each event
    * @param options.onlost gets the indexes between which events were missed; what was read before is out of date
+   * @param options.onrestore told when the cluster is behind what was seen; the feed has stopped then
    * @param options.onstate gets 'live', 'waiting' while no member answers, or the refusal
    */
-  constructor({ onevent, onlost, onstate }) {
-    Object.assign(this, { onevent, onlost, onstate, path: null, isPaused: false });
+  constructor({ onevent, onlost, onrestore, onstate }) {
+    Object.assign(this, { onevent, onlost, onrestore, onstate, path: null, isPaused: false });
   }
 
   /** From the event after `index` on. */
@@ -76,23 +77,31 @@ export class Feed {
   }
 
   async poll(signal) {
-    const waiting = request('GET', this.target(''), { signal, waitsForEver: true });
-    this.onstate('live');
-    const { body } = await waiting;
-    if (!body) {
+    const text = await (await this.connect('', signal)).text();
+    if (!text) {
       throw new NoAnswer(false); // The member stops.
     }
-    this.take(body);
+    this.take(JSON.parse(text));
+  }
+
+  /** A member that only lags catches up for a read through the quorum. */
+  async connect(more, signal) {
+    const response = await open('GET', this.target(`wait=true&recursive=true&waitIndex=${this.index + 1}${more}`), { signal, waitsForEver: true });
+    if (Number(response.headers.get('X-Etcd-Index')) < this.index
+      && await request('GET', this.target('quorum=true'), { signal }).catch((failure) => (failure.code === 100 ? failure : Promise.reject(failure))).then(({ index }) => index < this.index)) {
+      this.stop();
+      this.onrestore();
+      signal.throwIfAborted();
+    }
+    this.onstate('live');
+    return response;
   }
 
   async stream(signal) {
     const silence = new AbortController();
     let timer = setTimeout(() => silence.abort(), silenceMs);
     try {
-      const response = await open('GET', this.target('&stream=true&hints=true'), {
-        signal: AbortSignal.any([signal, silence.signal]), waitsForEver: true,
-      });
-      this.onstate('live');
+      const response = await this.connect('&stream=true&hints=true', AbortSignal.any([signal, silence.signal]));
       const decoder = new TextDecoder();
       let rest = '';
       for (const reader = response.body.getReader(); ;) {
@@ -111,9 +120,9 @@ export class Feed {
     }
   }
 
-  target(more) {
+  target(query) {
     const path = this.path.split('/').filter(Boolean).map((name) => `/${encodeURIComponent(name)}`).join('');
-    return `v2/keys${path}/?wait=true&recursive=true&waitIndex=${this.index + 1}${more}`;
+    return `v2/keys${path}/?${query}`;
   }
 
   take(event) {

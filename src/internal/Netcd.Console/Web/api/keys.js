@@ -1,6 +1,6 @@
 // Keys as the v2 API has them.
 import { t } from '../parts/words.js';
-import { open, Refusal, request } from './client.js';
+import { Refusal, request } from './client.js';
 
 /** Browsers take the names . and .. for a way elsewhere, and no key can have them. */
 export function checkPath(key) {
@@ -23,8 +23,8 @@ export async function list(directory) {
 }
 
 /** A key, or a directory with all that is in it. */
-export async function read(key, { recursive } = {}) {
-  const { body, index } = await request('GET', place(key, { recursive, sorted: recursive }));
+export async function read(key, { recursive, quorum } = {}) {
+  const { body, index } = await request('GET', place(key, { recursive, quorum, sorted: recursive }));
   return { node: body.node, index };
 }
 
@@ -52,40 +52,3 @@ export async function write(key, { value, ttl, dir, prevIndex, prevExist }) {
 
 /** Removes a key, only if it was not changed since `prevIndex`; or a directory, empty or with all that is in it. */
 export const remove = (key, { prevIndex, dir, recursive }) => request('DELETE', place(key, { prevIndex, dir, recursive }));
-
-/**
- * How many keys a directory has, hidden ones left out. A large listing passes by and is not kept: only its fields are
- * counted, which cannot stand in a value, where quotes have a backslash.
- */
-export async function count(directory, signal) {
-  const response = await open('GET', place(directory, { recursive: true }), { signal });
-  const fields = ['"value":"', '"dir":true'];
-  const found = [0, 0];
-  const decoder = new TextDecoder();
-  let rest = '';
-  for (const reader = response.body.getReader(); ;) {
-    const { done, value } = await reader.read();
-    if (done) {
-      break;
-    }
-    const text = rest + decoder.decode(value, { stream: true });
-    fields.forEach((field, place) => {
-      for (let at = text.indexOf(field); at >= 0; at = text.indexOf(field, at + field.length)) {
-        found[place]++;
-      }
-    });
-    rest = tail(text, fields);
-  }
-  return { keys: found[0], directories: found[1] - 1 };
-}
-
-/** The end of a piece that a field may begin in, and that none ends in. */
-function tail(text, fields) {
-  for (let length = Math.min(text.length, 9); length > 0; length--) {
-    const end = text.slice(-length);
-    if (fields.some((field) => field.length > length && field.startsWith(end))) {
-      return end;
-    }
-  }
-  return '';
-}

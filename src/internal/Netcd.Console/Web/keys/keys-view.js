@@ -1,10 +1,14 @@
 // The view of keys: the tree on one side, what was chosen in it on the other.
+import { encodeUtf8 } from '../api/bytes.js';
 import { explain } from '../api/client.js';
+import { askToCreate } from '../editing/key-dialogs.js';
+import { asFolder } from '../editing/key-store.js';
+import { askToImport } from '../editing/transfer-dialogs.js';
+import { v2Store } from '../editing/v2-store.js';
 import { fill, h, named, preview } from '../parts/element.js';
 import { VirtualList } from '../parts/virtual-list.js';
 import { number, t } from '../parts/words.js';
 import { KeyPane } from './key-pane.js';
-import { create, importInto } from './key-dialogs.js';
 
 /** How long a row stays marked after a change. */
 const freshMs = 4000;
@@ -12,7 +16,7 @@ const freshMs = 4000;
 /** @param page what all views share: the tree, the changes, the way to other views */
 export function keysView(page) {
   const { tree } = page;
-  let selected = null;
+  let [selected, shownPath] = [null, '/'];
   let [searching, opening] = [0, 0];
 
   const search = h('input', {
@@ -26,44 +30,20 @@ export function keysView(page) {
     row: rowOf,
     onkey: press,
   });
-  const pane = new KeyPane(page, { onchoose: (path) => page.go(`keys${path}`), ongone: leave });
+  const pane = new KeyPane(page);
   const element = h('section', { class: 'keys' },
     h('div', { class: 'side' },
       h('div', { class: 'toolbar' }, search,
-        h('button', { type: 'button', class: 'writes', onclick: () => create(directoryOf(selected), go), title: t('createTitle') }, t('new')),
-        h('button', { type: 'button', class: 'writes', onclick: () => importInto(directoryOf(selected), go) }, t('import'))),
+        h('button', { type: 'button', class: 'writes', onclick: () => askToCreate(v2Store, directoryOf(selected)), title: t('createTitle') }, t('new')),
+        h('button', { type: 'button', class: 'writes', onclick: () => askToImport(v2Store, directoryOf(selected)) }, t('import'))),
       found, list.element),
     pane.element);
 
   return {
     element,
-    /** Shows a key, or the tree alone. */
-    async open(path) {
-      const turn = ++opening;
-      element.classList.toggle('has-choice', path !== '/');
-      try {
-        const node = path === '/' ? tree.root : await tree.reveal(path);
-        if (node?.isDirectory) {
-          await tree.open(node);
-        }
-        if (turn !== opening) {
-          return; // Another key was chosen meanwhile.
-        }
-        selected = node === tree.root ? null : node;
-        if (selected) {
-          if (!tree.visible.includes(selected)) { // The search leaves it out.
-            search.value = '';
-            await find('');
-          }
-          list.activate(tree.visible.indexOf(selected));
-        }
-        await pane.show(path, node);
-      } catch (failure) {
-        if (turn === opening) {
-          pane.fail(failure);
-        }
-      }
-    },
+    open,
+    refresh: () => (pane.hasFailed ? open(shownPath) : pane.refresh()),
+    reload: () => pane.path && pane.read().catch((failure) => pane.editor || pane.fail(failure)),
     isUnsaved: () => pane.isUnsaved,
     draw: () => {
       element.classList.toggle('is-empty', tree.root.children?.length === 0 && !tree.root.isForbidden);
@@ -71,17 +51,35 @@ export function keysView(page) {
       pane.draw();
     },
     onevent: (event) => pane.onevent(event),
-    close: () => pane.close(),
   };
 
-  function go(path) {
-    page.go(`keys${path}`);
-  }
-
-  /** What was shown is gone: whoever works with the keyboard goes on in the tree. */
-  function leave() {
-    page.go('keys/');
-    requestAnimationFrame(() => list.element.focus({ focusVisible: false }));
+  /** Shows a key, or the tree alone. */
+  async function open(path) {
+    shownPath = path;
+    const turn = ++opening;
+    element.classList.toggle('has-choice', path !== '/');
+    try {
+      const node = path === '/' ? tree.root : await tree.reveal(path);
+      if (node?.isDirectory) {
+        await tree.open(node);
+      }
+      if (turn !== opening) {
+        return; // Another key was chosen meanwhile.
+      }
+      selected = node === tree.root ? null : node;
+      if (selected) {
+        if (!tree.visible.includes(selected)) { // The search leaves it out.
+          search.value = '';
+          await find('');
+        }
+        list.activate(tree.visible.indexOf(selected));
+      }
+      await pane.show(path, node);
+    } catch (failure) {
+      if (turn === opening) {
+        pane.fail(failure);
+      }
+    }
   }
 
   function rowOf(place) {
@@ -94,9 +92,9 @@ export function keysView(page) {
       'aria-level': node.depth,
       'aria-setsize': siblings.length,
       'aria-posinset': page.placeIn(siblings, node.name) + 1,
-      'aria-selected': String(node === selected),
+      'aria-selected': String(node.path === selected?.path),
       'aria-expanded': node.isDirectory ? String(node.isOpen) : null,
-      class: [node === selected && 'chosen', isFresh && 'fresh', node.isHidden && 'hidden-key'],
+      class: [node.path === selected?.path && 'chosen', isFresh && 'fresh', node.isHidden && 'hidden-key'],
       onclick: (event) => click(event, node),
       style: { paddingInlineStart: `${Math.min(node.depth - 1, 12) * 14 + 4}px`, ...(isFresh && { animationDelay: `${-sinceMs}ms` }) },
     },
@@ -143,7 +141,7 @@ export function keysView(page) {
     if (node.isDirectory && !node.isOpen) {
       toggle(node);
     }
-    go(node.path);
+    page.go(`keys${node.path}`);
   }
 
   async function toggle(node) {
@@ -180,4 +178,4 @@ export function keysView(page) {
 export const clock = () => h('svg', { class: 'clock', viewBox: '0 0 16 16', role: 'img', 'aria-label': t('expires') }, h('circle', { cx: 8, cy: 8, r: 6 }), h('path', { d: 'M8 4.5V8l2.4 1.6' }));
 
 /** Where a new key would go: into the chosen directory, or beside the chosen key. */
-const directoryOf = (node) => (!node ? '/' : node.isDirectory ? node.path : node.parent.path);
+const directoryOf = (node) => asFolder(encodeUtf8(!node ? '/' : node.isDirectory ? node.path : node.parent.path));

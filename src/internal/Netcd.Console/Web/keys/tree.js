@@ -135,6 +135,11 @@ export class Tree {
     return node;
   }
 
+  /** The node of a path, as far as the tree was read. */
+  find(path) {
+    return path.split('/').filter(Boolean).reduce((node, name) => node && find(node, name), this.root);
+  }
+
   /** Shows only what begins with a text. Gives how many keys do. */
   async search(text) {
     const wanted = text.startsWith('/') || text === '' ? text : `/${text}`;
@@ -236,8 +241,14 @@ export class Tree {
       }
     };
     collect(this.root);
-    for (const node of open) {
-      await this.load(node);
+    for (const node of open.length > 0 ? open : [this.root]) {
+      await this.load(node).catch((failure) => {
+        if (!failure.isLogin && failure.code !== 100) {
+          throw failure;
+        }
+        node.children = node.isForbidden ? node.children : []; // It is gone, or may no longer be read.
+        node.isForbidden = failure.isLogin;
+      });
     }
   }
 
@@ -274,7 +285,7 @@ export class Tree {
     }
     const { directory: wanted, start } = this.filter;
     if (wanted === directory) {
-      return start === '' ? children : children.filter((child) => child.name.startsWith(start));
+      return start === '' ? children : children.filter((child) => child.name.toLowerCase().startsWith(start.toLowerCase()));
     }
     for (let node = wanted; node?.parent; node = node.parent) {
       if (node.parent === directory) {

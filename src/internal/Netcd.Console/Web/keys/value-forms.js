@@ -7,8 +7,6 @@ import { t } from '../parts/words.js';
 const shownMax = 100_000;
 const bytesInRow = 16;
 
-export const forms = ['text', 'json', 'yaml', 'bytes'];
-
 /** What a value looks best as. */
 export function bestForm(value) {
   return /^\s*[[{]/.test(value) && isJson(value) ? 'json' : 'text';
@@ -61,14 +59,8 @@ export function indent(json) {
   });
 }
 
-/** The value in one of the forms: elements. */
+/** The value as JSON or as YAML: elements. */
 export async function show(value, form) {
-  if (form === 'bytes') {
-    return [lostBytes(value), inPieces(new TextEncoder().encode(value), hexDump, shownMax / 10)];
-  }
-  if (form === 'text') {
-    return [lostBytes(value), inPieces(value, (text) => readable(text), shownMax)];
-  }
   try {
     if (form === 'json') {
       return inPieces(await asJson(value), (text, whole) => highlight(text, jsonTokens(whole)), shownMax);
@@ -92,7 +84,7 @@ async function asJson(value) {
   if (found === null || typeof found !== 'object') {
     JSON.parse(value); // Tells what is wrong.
   }
-  return JSON.stringify(found, (_, part) => (part instanceof LongNumber ? JSON.rawJSON?.(part.text) ?? part.text : part), 2);
+  return JSON.stringify(found, (_, part) => (part instanceof LongNumber ? (isJson(part.text) && JSON.rawJSON?.(part.text)) || part.text : part), 2);
 }
 
 function asYaml(value, yaml) {
@@ -104,30 +96,30 @@ function asYaml(value, yaml) {
   return value;
 }
 
-/** A whole number that JavaScript would round. */
+/** A number that JavaScript would round, or write otherwise. */
 class LongNumber {
   constructor(text) {
     this.text = text;
   }
 }
 
-const isLong = (part, source) => typeof part === 'number' && !Number.isSafeInteger(part) && /^-?\d+$/.test(source);
+const isLong = (part, source) => typeof part === 'number' && source !== undefined && String(part) !== source;
 
-/** YAML in which long whole numbers stay as they are written. */
-function withLongNumbers(schema, { intCoreTag }) {
-  const whole = schema.tags.find(({ tagName }) => tagName === intCoreTag.tagName);
-  return schema.withTags({
-    ...whole,
-    resolve: (source, ...more) => {
-      const part = whole.resolve(source, ...more);
-      return isLong(part, source) ? new LongNumber(source) : part;
-    },
-    identify: (part) => part instanceof LongNumber || whole.identify(part),
-    represent: (part) => (part instanceof LongNumber ? part.text : whole.represent(part)),
-  });
+/** YAML in which such numbers stay as they are written. */
+function withLongNumbers(schema, { intCoreTag, floatCoreTag }) {
+  return schema.withTags(...[intCoreTag, floatCoreTag].map(({ tagName }) => {
+    const tag = schema.tags.find((one) => one.tagName === tagName);
+    return {
+      ...tag,
+      resolve: (source, ...more) => {
+        const part = tag.resolve(source, ...more);
+        return isLong(part, source) ? new LongNumber(source) : part;
+      },
+      identify: (part) => (part instanceof LongNumber ? /^-?\d+$/.test(part.text) === (tagName === intCoreTag.tagName) : tag.identify(part)),
+      represent: (part) => (part instanceof LongNumber ? part.text : tag.represent(part)),
+    };
+  }));
 }
-
-const lostBytes = (value) => hasLostBytes(value) && h('p', { class: 'hint' }, t('lostBytes'));
 
 export function inPieces(whole, write, piece) {
   const content = typeof whole === 'string' && hasWindowsLineEnds(whole) ? whole.replaceAll('\r\n', '\n') : whole;

@@ -20,7 +20,7 @@ const columns = {
   watches: (client) => number(client.watches),
   held: (client) => number(client.held),
   overLimit: (client) => number(client.overLimit),
-  prefixes: (client) => client.prefixes.map((prefix) => h('div', null, named(prefix))),
+  prefixes: (client) => client.prefixes.map((prefix) => h('div', null, prefix === '\0' ? t('allKeys') : named(prefix))),
 };
 
 export async function showClients() {

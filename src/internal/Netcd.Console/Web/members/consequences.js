@@ -32,6 +32,7 @@ export function ofRemoving(cluster, member) {
     voters === 0 ? t('lastMember') : t('afterChange', { n: voters, quorum: quorumOf(voters), lose: Math.max(0, reachable - quorumOf(voters)) }),
     voters > 0 && reachable < quorumOf(voters) && t('wouldLoseQuorum'),
     member.isLeader && t('removesLeader'),
+    member.id === cluster.selfId && t('removesSelf'),
     t('removedForEver'),
   ].filter(Boolean);
 }

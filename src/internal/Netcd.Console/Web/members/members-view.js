@@ -1,15 +1,15 @@
 // Who belongs to the cluster, how each member is doing, and how many more may be lost.
 import { explain } from '../api/client.js';
 import { addMember, moveMember, readFigures, readMember, removeMember } from '../api/cluster.js';
+import { moveLeader } from '../api/v3/members.js';
 import { ask, checkName, field, nameToType, tell } from '../parts/dialog.js';
-import { fill, h, named, refill } from '../parts/element.js';
-import { isPressed } from '../parts/press.js';
+import { h, named, readable } from '../parts/element.js';
+import { button, consequences, textInput } from '../parts/ui.js';
+import { update } from '../parts/update.js';
 import { bytes, number, t } from '../parts/words.js';
 import { averages, Chart, rates } from './chart.js';
 import { showClients } from './clients-dialog.js';
 import { ofAdding, ofMoving, ofRemoving } from './consequences.js';
-
-const refreshMs = 5000;
 
 /** What is beyond these is told of in red. */
 const [clockMaxMs, lagMax, syncMaxMs] = [1000, 1000, 50];
@@ -23,7 +23,7 @@ export function membersView(page) {
   const charts = makeCharts();
   const hour = h('div', { class: 'hour' }, h('h2', null, t('lastHour')), h('div', { class: 'charts' }, charts.map(({ chart }) => chart.element)));
   const details = new Map();
-  let isRefreshing = false;
+  const { status } = page;
   let samples = [];
   let places = null;
   const clients = h('button', { type: 'button', hidden: true, onclick: showClients }, t('clients'));
@@ -32,36 +32,36 @@ export function membersView(page) {
     h('div', { class: 'toolbar' }, h('h2', null, t('members')), clients, h('button', { type: 'button', class: 'writes', onclick: add }, t('addMember'))),
     table,
     hour);
-  const timer = setInterval(refresh, refreshMs);
+  let hasAsked = false;
 
-  return { element, open: refresh, draw: () => {}, oncluster: () => (details.size === 0 ? refresh() : draw()), onevent: () => {}, close: () => clearInterval(timer) };
+  return { element, open: draw, refresh, onstatus: draw };
 
   function draw() {
-    const { cluster } = page;
-    if (isPressed(element)) {
-      return; // A button in it is pressed.
-    }
+    const { cluster, problem, isStale } = status;
     if (!cluster) {
-      fill(quorum, h('p', null, page.clusterProblem ? explain(page.clusterProblem) : t('loading')));
+      update(quorum, h('p', null, problem ? explain(problem) : t('loading')));
       return;
+    }
+    if (!hasAsked) {
+      refresh();
     }
     clients.hidden = !cluster.isNetcd;
     const canWrite = cluster.leader !== '';
-    quorum.className = `quorum ${!canWrite ? 'bad' : cluster.mayLose === 0 && cluster.voters > 1 ? 'warn' : 'good'}`;
-    fill(quorum,
-      h('strong', { class: 'large' }, canWrite ? number(cluster.mayLose) : '!'),
-      h('div', null,
+    quorum.className = `quorum ${isStale ? 'warn' : !canWrite ? 'bad' : cluster.mayLose === 0 && cluster.voters > 1 ? 'warn' : 'good'}`;
+    update(quorum,
+      h('strong', { class: 'large' }, isStale ? '?' : canWrite ? number(cluster.mayLose) : '!'),
+      h('div', null, isStale ? [h('p', { class: 'large-text' }, t('quorumUnknown')), h('p', null, t('quorumUnknownWhy'))] : [
         h('p', { class: 'large-text' }, canWrite ? t('mayLose', { n: cluster.mayLose }) : t('noQuorumLarge')),
         h('p', null, t('quorumExplained', { reachable: cluster.reachable, n: cluster.voters, quorum: cluster.quorum })),
-        backupLine()));
+        backupLine()]));
     const rows = [...cluster.members].sort((one, other) => one.name.localeCompare(other.name));
-    refill(table, h('table', { role: 'table' }, // On a phone the rows are no table to the browser; they stay one to readers.
+    update(table, h('table', { role: 'table' }, // On a phone the rows are no table to the browser; they stay one to readers.
       h('thead', { role: 'rowgroup' }, h('tr', { role: 'row' }, columns.map((name) => h('th', { scope: 'col', role: 'columnheader' }, t(`column_${name}`))))),
       h('tbody', { role: 'rowgroup' }, rows.map((member) => rowOf(member, cluster)))));
   }
 
   function backupLine() {
-    const writer = page.cluster.members.map(({ id }) => details.get(id)).find((detail) => Number.isFinite(detail?.backupLagSeconds));
+    const writer = status.cluster.members.map(({ id }) => details.get(id)).find((detail) => Number.isFinite(detail?.backupLagSeconds));
     const { backupLagSeconds: lag, backupAgeSeconds: age } = writer ?? {};
     const isBehind = lag > backupLagMaxSeconds;
     return (isBehind || Number.isFinite(age)) && h('p', null, h('span', { class: isBehind && 'tag bad' },
@@ -72,34 +72,31 @@ export function membersView(page) {
     const detail = details.get(member.id);
     const isThere = Boolean(member.reachableSince);
     const name = member.name || member.id;
-    const state = member.isLeader ? 'leads' : !isThere ? 'away' : member.role === 'learner' ? 'learner' : 'follows';
+    const state = status.isStale ? 'unknown' : member.isLeader ? 'leads' : !isThere ? 'away' : member.role === 'learner' ? 'learner' : 'follows';
     const cell = (column, content, className) => h('td', { role: 'cell', class: className, 'data-name': t(`column_${column}`) }, content);
     const figure = (column, value, format, isBad) =>
       cell(column, value === null || value === undefined ? h('span', { class: 'unknown', title: t('notTold') }, '–') : format(value), isBad && 'bad');
-    return h('tr', { role: 'row' },
+    return h('tr', { role: 'row', 'data-key': member.id },
       h('th', { scope: 'row', role: 'rowheader' }, named(member.name || t('neverStarted')), h('small', null, member.id)),
-      cell('state', h('span', { class: ['tag', member.isLeader ? 'good' : !isThere && 'bad'] }, t(state))),
+      cell('state', h('span', { class: ['tag', { leads: 'good', away: 'bad' }[state]] }, t(state))),
       figure('lag', isThere ? member.lag : null, (lag) => (lag === 0 ? t('none') : t('entries', { n: lag })), member.lag > lagMax),
       figure('version', detail?.version, (version) =>
         (detail.netcdVersion ? h('span', { title: `etcd ${version}, commit ${detail.commit}` }, `netcd ${detail.netcdVersion}`) : version)),
       figure('clock', clockOf(detail), clockText, Math.abs(clockOf(detail)) > clockMaxMs),
       figure('disk', detail?.usedBytes, (used) => t(detail.hasDiskFailed ? 'diskFailed' : detail.refusesWrites ? 'diskFull' : 'diskUse', { used: bytes(used), free: bytes(detail.freeBytes) }), detail?.refusesWrites),
       figure('sync', detail?.syncMs, (ms) => `${number(ms, 1)} ms`, detail?.syncMs > syncMaxMs),
-      cell('addresses', member.clientURLs.map((url) => h('div', null, named(url))), 'urls'),
+      cell('addresses', ['client', 'peer'].map((kind) => member[`${kind}URLs`].map((url) => h('div', null, h('small', null, t(`url_${kind}`)), ' ', named(url)))), 'urls'),
       h('td', { role: 'cell', class: 'wide' }, h('div', { class: 'actions' },
-        h('button', { type: 'button', class: 'writes', 'aria-label': t('moveNamed', { name }), onclick: () => move(member, cluster) }, t('move')),
+        !member.name && button(t('startCommand'), () => showStart(member.peerURLs, member.id)),
+        state === 'follows' && cluster.leader !== '' && button(t('makeLeader'), () => lead(member), 'writes', `${t('makeLeader')}: ${readable(name)}`),
+        button(t('move'), () => move(member, cluster), 'writes', t('moveNamed', { name })),
         h('button', { type: 'button', class: 'danger writes', 'aria-label': t('removeNamed', { name }), onclick: () => remove(member, cluster) }, t('remove')))));
   }
 
   async function refresh() {
-    draw();
-    if (isRefreshing) {
-      return; // A slow member is not asked twice.
-    }
-    isRefreshing = true;
-    const members = page.cluster?.members ?? [];
+    hasAsked = Boolean(status.cluster);
+    const members = status.cluster?.members ?? [];
     await Promise.all([drawCharts(), ...members.map(async (member) => details.set(member.id, member.reachableSince ? await readMember(member) : null))]);
-    isRefreshing = false;
     draw();
   }
 
@@ -125,13 +122,13 @@ export function membersView(page) {
       title: t('addMember'),
       action: t('add'),
       body: [
-        consequences(ofAdding(page.cluster)),
+        consequences(ofAdding(status.cluster)),
         peerField(''),
       ],
       act: async (data) => {
         const urls = urlsIn(data);
         const { body } = await addMember(urls);
-        await page.refreshCluster();
+        await status.refresh();
         showStart(urls, body.id);
       },
     });
@@ -139,7 +136,7 @@ export function membersView(page) {
 
   /** The cluster knows of the member; it has to be started by hand. */
   function showStart(urls, id) {
-    const cluster = [...page.cluster.members.filter((member) => member.id !== id).flatMap((member) => member.peerURLs.map((url) => `${member.name}=${url}`)), ...urls.map((url) => `NAME=${url}`)];
+    const cluster = [...status.cluster.members.filter((member) => member.id !== id).flatMap((member) => member.peerURLs.map((url) => `${member.name}=${url}`)), ...urls.map((url) => `NAME=${url}`)];
     ask({
       title: t('startIt'),
       isWide: true,
@@ -150,15 +147,28 @@ export function membersView(page) {
     });
   }
 
+  function lead({ id, name }) {
+    ask({
+      title: t('makeLeaderNamed', { name }),
+      action: t('makeLeader'),
+      body: consequences([t('makeLeaderMeans')]),
+      act: async () => {
+        await moveLeader(id);
+        tell(t('leadsNow', { name }));
+        await status.refresh();
+      },
+    });
+  }
+
   function move(member, cluster) {
     ask({
       title: t('moveNamed', { name: member.name || member.id }),
-      action: t('move'),
+      action: t('save'),
       body: [consequences(ofMoving(cluster, member)), peerField(member.peerURLs.join(', '))],
       act: async (data) => {
         await moveMember(member.id, urlsIn(data));
         tell(t('moved', { name: member.name || member.id }));
-        await page.refreshCluster();
+        await status.refresh();
       },
     });
   }
@@ -177,7 +187,7 @@ export function membersView(page) {
         checkName(data, name);
         await removeMember(member.id);
         tell(t('removed', { name }));
-        await page.refreshCluster();
+        await status.refresh();
       },
     });
   }
@@ -185,9 +195,7 @@ export function membersView(page) {
 
 const clockText = (ahead) => (Math.abs(ahead) < clockMaxMs / 2 ? t('inStep') : `${ahead < 0 ? '−' : '+'}${number(Math.abs(ahead) / 1000, 1)} s`);
 
-const consequences = (sentences) => h('ul', { class: 'consequences' }, sentences.map((sentence) => h('li', null, sentence)));
-
-const peerField = (value) => field(t('peerUrls'), h('input', { name: 'urls', required: true, value, placeholder: 'http://10.0.0.4:2380', autocomplete: 'off', spellcheck: 'false' }), t('peerUrlsHint'));
+const peerField = (value) => field(t('peerUrls'), textInput('urls', { required: true, value, placeholder: 'http://10.0.0.4:2380' }), t('peerUrlsHint'));
 
 const urlsIn = (data) => data.get('urls').split(',').map((url) => url.trim()).filter(Boolean);
 

@@ -21,16 +21,17 @@ export function fill(element, ...children) {
   return element;
 }
 
-/** The same for what is drawn again by itself: whoever stands on a button with the keyboard still does so afterwards. */
-export function refill(element, ...children) {
-  const label = (other) => other.getAttribute('aria-label') ?? other.textContent;
-  const focused = element.contains(document.activeElement) ? label(document.activeElement) : null;
-  fill(element, ...children);
-  if (focused !== null) {
-    [...element.querySelectorAll('a, button, [tabindex]')].find((other) => label(other) === focused)?.focus();
-  }
-  return element;
+const listeners = new WeakMap();
+
+export const listenersOf = (element) => listeners.get(element) ?? {};
+
+/** Replaces the listeners of an element by these, which are named by their events. */
+export function listen(element, table) {
+  listeners.set(element, table);
+  Object.keys(table).forEach((type) => element.addEventListener(type, dispatch));
 }
+
+const dispatch = (event) => listenersOf(event.currentTarget)[event.type]?.(event);
 
 /**
  * Text of users as people can trust it: characters that are invisible, or that turn the direction of what follows, are
@@ -61,7 +62,7 @@ function set(element, key, value) {
     return;
   }
   if (key.startsWith('on')) {
-    element.addEventListener(key.slice(2), value);
+    listen(element, { ...listenersOf(element), [key.slice(2)]: value });
   } else if (key === 'class') {
     const names = [value].flat().filter(Boolean).join(' ');
     if (names) {

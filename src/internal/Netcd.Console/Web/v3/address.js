@@ -1,8 +1,8 @@
 // Builds and parses the addresses of the v3 views, such as `#/v3/keys?key=/app/config&revision=7`.
-import { formatKey, parseKey } from '../api/v3/bytes.js';
-import { t } from './ui.js';
+import { formatKey, parseKey } from '../api/bytes.js';
+import { t } from '../parts/ui.js';
 
-/** @import { Bytes } from '../api/v3/bytes.js' */
+/** @import { Bytes } from '../api/bytes.js' */
 /** @typedef {{ key?: Bytes, prefix?: Bytes, revision?: number, lease?: string }} Target */
 
 /** @param {string} view @param {Target} target */
@@ -25,10 +25,10 @@ export function currentTarget() {
   return { key: parseKey(text('key')), prefix: parseKey(text('prefix')), revision, lease: text('lease') };
 }
 
-/** Throws for all but a positive whole number. @param {string} text */
+/** Throws for all but a positive whole number, whose digits may be grouped. @param {string} text */
 export function parseRevision(text) {
-  if (!/^[1-9]\d{0,14}$/.test(text.trim())) {
+  if (!/^[1-9](\d{0,14}|\d{0,2}([,.'’\s]\d{3}){1,4})$/.test(text.trim())) {
     throw new Error(t('invalidRevision', { text }));
   }
-  return Number(text);
+  return Number(text.replace(/\D/g, ''));
 }

@@ -1,56 +1,42 @@
 // Lists the leases in pages, and shows one with its keys.
+import { parseKey } from '../api/bytes.js';
+import { now } from '../api/client.js';
 import { isV3Error } from '../api/v3/gateway.js';
-import { formatId, getLease, listLeases, parseLeaseId, revokeLease } from '../api/v3/leases.js';
-import { isPressed } from '../parts/press.js';
+import { get } from '../api/v3/kv.js';
+import { formatLeaseId, getLease, listLeases, parseLeaseId, revokeLease } from '../api/v3/leases.js';
+import { askToDestroy, surveyByListing } from '../parts/destroy-dialog.js';
+import { Report } from '../parts/report.js';
+import { button, countdown, duration, facts, h, hint, keyLabel, notify, number, readEach, t, table, textInput } from '../parts/ui.js';
 import { addressOf, currentTarget, navigate } from './address.js';
-import {
-  ask, button, checkName, duration, facts, h, hint, keyLabel, nameToType, notify, number, problem, readEach, refill, t, table, textInput,
-} from './ui.js';
 
 /** @import { Lease } from '../api/v3/leases.js' */
-/** @import { Page, View } from './ui.js' */
+/** @import { Page, View } from '../parts/ui.js' */
 
 const leasesPerPage = 20;
 const [keysPerRow, keysPerPage] = [3, 500];
-const refreshMs = 5000;
 
 const keyLink = (/** @type {string} */ key) => h('a', { href: addressOf('keys', { key }) }, keyLabel(key, 'key'));
 
+const expiryOf = (/** @type {Lease} */ { ttl }) => countdown(now() + 1000 * ttl);
+
 /** @param {Page} page @returns {View} */
 export function leasesView(page) {
-  let [offset, keysShown, generation, timer] = [0, keysPerPage, 0, 0];
-  const lookup = textInput('lease', { type: 'search', 'aria-label': t('leaseId'), placeholder: t('leaseId') });
-  const content = h('div', { class: 'stack' });
+  let [offset, keysShown] = [0, keysPerPage];
+  const lookup = textInput('lease', { type: 'search', 'aria-label': t('findLease'), placeholder: t('findLease') });
+  const report = new Report(page, read);
   const element = h('section', { class: 'report' },
-    h('form', { class: 'toolbar', onsubmit: find }, h('h2', null, t('leases')), lookup), content);
-  return { element, open, close };
+    h('form', { class: 'toolbar', onsubmit: find }, h('h2', null, t('leases')), lookup), report.element);
+  return { element, open, refresh: report.refresh };
 
   function open() {
     keysShown = keysPerPage;
-    refresh();
-  }
-
-  function close() {
-    generation++;
-    clearTimeout(timer);
+    report.open();
   }
 
   /** @param {SubmitEvent} event */
   function find(event) {
     event.preventDefault();
     navigate('leases', { lease: lookup.value.trim() });
-  }
-
-  async function refresh() {
-    close();
-    const own = generation;
-    const elements = await read().catch((error) => problem(page, error));
-    if (own === generation) {
-      if (!isPressed(content)) { // A redraw would lose the click.
-        refill(content, elements);
-      }
-      timer = setTimeout(refresh, refreshMs);
-    }
   }
 
   async function read() {
@@ -69,17 +55,17 @@ export function leasesView(page) {
     const end = Math.min(ids.length, offset + leasesPerPage);
     const leases = (await readEach(ids.slice(offset, end), (id) => getLease(id, true))).filter((lease) => lease !== null);
     const turn = (/** @type {number} */ pages) => () => {
-      offset += pages * leasesPerPage;
-      refresh();
+      offset = Math.max(0, offset + pages * leasesPerPage);
+      report.refresh();
     };
     return [
-      table(t('leases'), [t('leaseId'), t('remainingTtl'), t('grantedTtl'), t('keys')], leases.map(({ id, ttl, grantedTtl, keys }) => [
-        h('a', { class: 'key', href: addressOf('leases', { lease: formatId(id) }) }, formatId(id)),
-        duration(ttl),
-        duration(grantedTtl),
-        keys.length === 0 ? t('none') : [
-          keys.slice(0, keysPerRow).map((key) => h('div', null, keyLink(key))),
-          keys.length > keysPerRow && hint(t('andMore', { n: keys.length - keysPerRow })),
+      table(t('leases'), [t('leaseId'), t('expires'), t('grantedTtl'), t('keys')], leases.map((lease) => [
+        h('a', { class: 'key', href: addressOf('leases', { lease: formatLeaseId(lease.id) }) }, formatLeaseId(lease.id)),
+        expiryOf(lease),
+        duration(lease.grantedTtl),
+        lease.keys.length === 0 ? t('none') : [
+          lease.keys.slice(0, keysPerRow).map((key) => h('div', null, keyLink(key))),
+          lease.keys.length > keysPerRow && hint(t('andMore', { n: lease.keys.length - keysPerRow })),
         ],
       ])),
       h('div', { class: 'toolbar' }, hint(t('pageOf', { from: offset + 1, to: end, all: ids.length })),
@@ -87,41 +73,48 @@ export function leasesView(page) {
     ];
   }
 
-  /** @param {string} hex */
-  async function readOne(hex) {
-    const id = parseLeaseId(hex);
-    const lease = id === null ? null : await getLease(id, true);
+  /** @param {string} text */
+  async function readOne(text) {
+    const lease = await findLease(text);
     if (!lease) {
-      return h('p', { class: 'problem', role: 'alert' }, id === null ? t('invalidLeaseId', { text: hex }) : t('v3Error_noLease'));
+      return h('p', { class: 'problem', role: 'alert' }, t('noSuchLease', { text }));
     }
     const showMore = () => {
       keysShown += keysPerPage;
-      refresh();
+      report.refresh();
     };
     return [
       facts([
-        [t('leaseId'), formatId(lease.id)], [t('remainingTtl'), duration(lease.ttl)], [t('grantedTtl'), duration(lease.grantedTtl)],
+        [t('leaseId'), formatLeaseId(lease.id)], [t('expires'), expiryOf(lease)], [t('grantedTtl'), duration(lease.grantedTtl)],
         [t('keys'), number(lease.keys.length)],
       ]),
-      h('div', { class: 'actions' }, button(t('revoke'), () => askToRevoke(lease), 'danger writes')),
-      lease.keys.length > 0 && h('ul', { class: 'cards' }, lease.keys.slice(0, keysShown).map((key) => h('li', null, keyLink(key)))),
+      h('div', { class: 'actions' }, button(t('revoke'), () => askToRevoke(lease.id), 'danger writes')),
+      lease.keys.length > 0
+        && h('ul', { class: 'cards' }, lease.keys.slice(0, keysShown).map((key) => h('li', { 'data-key': key }, keyLink(key)))),
       lease.keys.length > keysShown && h('div', { class: 'actions' }, button(t('andMore', { n: lease.keys.length - keysShown }), showMore)),
     ];
   }
 }
 
-/** @param {Lease} lease */
-function askToRevoke({ id, keys }) {
-  ask({
-    title: t('revokeLease'),
-    action: t('revoke'),
-    isDangerous: true,
-    body: [h('p', null, t('deleteKeys', { n: keys.length })), nameToType(formatId(id))],
-    act: async (data) => {
-      checkName(data, formatId(id));
-      await revokeLease(id);
-      notify(t('leaseRevoked', { id: formatId(id) }));
+/** @param {string} text the ID of a lease, or one of its keys */
+async function findLease(text) {
+  const ids = parseLeaseId(text);
+  const [lease] = (await readEach(ids, (id) => getLease(id, true))).filter((found) => found !== null);
+  const kv = lease ? null : await get(parseKey(text))
+    .catch((error) => (ids.length > 0 && isV3Error(error, 'denied') ? null : Promise.reject(error)));
+  return kv?.lease ? getLease(kv.lease, true) : lease;
+}
+
+/** @param {string} id */
+function askToRevoke(id) {
+  askToDestroy({
+    subject: formatLeaseId(id),
+    accepts: (typed) => parseLeaseId(typed).includes(id),
+    survey: () => surveyByListing(
+      async () => (await getLease(id, true))?.keys ?? [], (keys) => t('deleteKeys', { n: keys.length }), () => revokeLease(id)),
+    ondone: () => {
+      notify(t('leaseRevoked', { id: formatLeaseId(id) }));
       navigate('leases');
     },
-  });
+  }, t('revokeLease'), t('revoke'));
 }

@@ -1,25 +1,21 @@
 // Holds what the v3 views share for one user: the readable key ranges, the watch on them, and its recent events.
 import { readScope } from '../api/v3/auth.js';
+import { isV3Error } from '../api/v3/gateway.js';
 import { WatchFeed } from '../api/v3/watch.js';
-import { summarize } from './values/value-text.js';
+import { ChangeLog } from '../live/change-log.js';
+import { summarize } from '../values/value-text.js';
 
-/** @import { Bytes, KeyRange } from '../api/v3/bytes.js' */
+/** @import { KeyRange } from '../api/bytes.js' */
 /** @import { WatchEvent } from '../api/v3/watch.js' */
 
-/**
- * @typedef {{ at: Date, revision: number, key: Bytes, action: string, summary: string }} Change
- * @typedef {{ onevent: (event: WatchEvent) => void, onreset: () => void }} Listener A reset outdates all that was read.
- */
+/** @typedef {{ onevent: (event: WatchEvent) => void, onreset: () => void }} Listener A reset outdates all that was read. */
 
-const changesMax = 5000;
 const reconnectMs = 1000;
 
+const isRefusal = (/** @type {unknown} */ error) => isV3Error(error, 'guest', 'denied', 'login');
+
 export class V3Session {
-  /** @type {Change[]} Oldest first. */
-  changes = [];
-  changeCount = 0;
-  /** @type {{ from: number, to: number } | null} The last revisions that the watch missed. */
-  gap = null;
+  log = new ChangeLog();
   /** @type {Listener | null} */
   listener = null;
   /** @type {Promise<KeyRange[]> | null} */
@@ -28,10 +24,17 @@ export class V3Session {
   #feed = null;
   #isPaused = false;
   #generation = 0;
+  #authVersion = '';
 
-  /** @param {() => void} onchange */
-  constructor(onchange) {
+  /** @param {() => void} onchange @param {() => void} onrestore */
+  constructor(onchange, onrestore) {
     this.onchange = onchange;
+    this.onrestore = onrestore;
+  }
+
+  /** Whether changes do not arrive at the moment. */
+  get isBroken() {
+    return this.#feed?.isBroken ?? false;
   }
 
   /** Returns the ranges that the user may read. The first call starts the watch, so no later read misses a change. */
@@ -46,31 +49,62 @@ export class V3Session {
     this.#feed?.[isPaused ? 'pause' : 'resume']();
   }
 
-  /** Stops the watch and drops all that was read, since the user or the permissions have changed. */
+  /** Starts again if the user may now read other keys. @param {string} authVersion changes when the permissions may have */
+  async check(authVersion) {
+    const refused = (/** @type {unknown} */ error) => (isRefusal(error) ? null : Promise.reject(error));
+    const [generation, old] = [this.#generation, await this.connect().catch(refused)];
+    if (authVersion !== this.#authVersion) {
+      const scope = await readScope().then((found) => found.scope, refused);
+      this.#authVersion = authVersion;
+      if (JSON.stringify(scope) !== JSON.stringify(old)) {
+        this.#onpermissions(generation);
+      }
+    }
+  }
+
+  /** Drops all that was read, since the user has changed. */
   reset() {
+    this.#stop();
+    this.log = new ChangeLog();
+  }
+
+  /** Reads the scope and the keys again, and keeps the list of changes. */
+  restart() {
+    const wasConnected = this.#scope !== null;
+    this.#stop();
+    if (wasConnected) {
+      this.connect().catch(() => {}); // The view reports it.
+      this.listener?.onreset();
+      this.onchange();
+    }
+  }
+
+  #stop() {
     this.#generation++;
     this.#feed?.pause();
-    [this.#feed, this.#scope, this.gap, this.changes, this.changeCount] = [null, null, null, [], 0];
+    [this.#feed, this.#scope] = [null, null];
   }
 
   async #start() {
     const generation = this.#generation;
-    const { scope, revision } = await readScope().catch((error) => {
-      if (generation === this.#generation) {
-        this.#scope = null; // The next call tries again.
+    const { scope, header } = await readScope().catch((error) => {
+      if (generation === this.#generation && !isRefusal(error)) {
+        this.#scope = null; // The next call tries again. A refusal holds until `check` finds a change.
       }
       throw error;
     });
     if (generation === this.#generation) {
       const startedAt = performance.now();
-      this.#feed = new WatchFeed(scope, revision, {
+      this.#feed = new WatchFeed(scope, header, {
         onevent: (event) => this.#record(event),
         ongap: (from, to) => {
-          this.gap = { from, to };
+          this.log.note('revisionsMissed', { from, to });
           this.listener?.onreset();
+          this.onchange();
         },
         // Wait if the watch was denied at once, or a server that allows ranges but no watch would get requests in a tight loop.
-        ondenied: () => setTimeout(() => this.#reconnect(generation), startedAt + reconnectMs - performance.now()),
+        ondenied: () => setTimeout(() => this.#onpermissions(generation), startedAt + reconnectMs - performance.now()),
+        onrestore: this.onrestore,
       });
       this.setPaused(this.#isPaused);
     }
@@ -78,10 +112,10 @@ export class V3Session {
   }
 
   /** @param {number} generation */
-  #reconnect(generation) {
+  #onpermissions(generation) {
     if (generation === this.#generation) {
-      this.reset();
-      this.listener?.onreset();
+      this.log.note('permissionsNotice');
+      this.restart();
     }
   }
 
@@ -89,11 +123,7 @@ export class V3Session {
   #record(event) {
     const { isDelete, kv } = event;
     const action = isDelete ? 'delete' : kv.version === 1 ? 'create' : 'update';
-    this.changes.push({ at: new Date(), revision: kv.modRevision, key: kv.key, action, summary: summarize(kv.value) });
-    this.changeCount++;
-    if (this.changes.length > changesMax * 1.2) {
-      this.changes = this.changes.slice(-changesMax);
-    }
+    this.log.add({ revision: kv.modRevision, key: kv.key, action, text: summarize(kv.value) });
     this.listener?.onevent(event);
     this.onchange();
   }

@@ -1,10 +1,10 @@
 // Reads and changes v3 users and roles, and finds the keys that the user may read.
 import { request, user } from '../client.js';
-import { encodeRange, firstKey, noEnd, prefixRange } from './bytes.js';
+import { encodeRange, firstKey, noEnd, prefixRange } from '../bytes.js';
 import { call, callAsGuest, isV3Error, write } from './gateway.js';
-import { readRange } from './range.js';
+import { readHeader, readRange } from './range.js';
 
-/** @import { Bytes, KeyRange } from './bytes.js' */
+/** @import { Bytes, KeyRange } from '../bytes.js' */
 /** @typedef {{ type: string, key: Bytes, rangeEnd: Bytes }} Permission `rangeEnd` is empty for one key, and `\0` for no end. */
 /** @typedef {{ name: string, permissions: Permission[] }} Role */
 /** @typedef {{ name: string, roles: string[] }} User */
@@ -70,12 +70,12 @@ export const setAuthEnabled = (isEnabled) => write(isEnabled ? 'auth/enable' : '
 /**
  * Returns the ranges that the user may read, sorted and merged. The server rejects a request that reaches beyond them, instead of
  * filtering its result.
- * @returns {Promise<{ scope: KeyRange[], revision: number }>}
+ * @returns {Promise<{ scope: KeyRange[], header: any }>} the header is that of a read, unless the scope is empty
  */
 export async function readScope() {
   try {
     const { header } = await readRange({ ...encodeRange(prefixRange('')), count_only: true });
-    return { scope: [prefixRange('')], revision: Number(header.revision) };
+    return { scope: [prefixRange('')], header };
   } catch (error) {
     if (!isV3Error(error, 'denied') || !user()) {
       throw error;
@@ -83,8 +83,7 @@ export async function readScope() {
   }
   const roles = await Promise.all((await getUser(user())).roles.map(getRole));
   const scope = merge(roles.flatMap(({ permissions }) => permissions).filter(({ type }) => type !== 'WRITE').map(rangeOf));
-  const response = scope.length > 0 && await readRange({ key: btoa(scope[0].from), count_only: true });
-  return { scope, revision: response ? Number(response.header.revision) : 0 };
+  return { scope, header: scope.length > 0 ? await readHeader(scope[0]) : {} };
 }
 
 /** @param {Permission} permission @returns {KeyRange} */

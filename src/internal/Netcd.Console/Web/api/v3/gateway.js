@@ -1,6 +1,7 @@
 // Calls the v3 API over its JSON gateway, as the user who is logged in.
 import { t } from '../../parts/words.js';
 import { currentLogin, open, Refusal, user } from '../client.js';
+import { explainRefusal } from '../refusals.js';
 
 /** etcd's error texts, which are more specific than its status codes. Each name has a text `v3Error_NAME`. */
 const errorKinds = Object.entries({
@@ -14,16 +15,17 @@ const errorKinds = Object.entries({
   noSpace: /database space exceeded/,
   noLease: /requested lease not found/,
   learner: /not supported for learner/,
-  timeout: /request timed out|no leader/,
+  timeout: /request timed out(?!, leader transfer)|no leader/,
   notServed: /^(404 page )?not found$/i,
 });
 
 /** An error response. Its message is for the user. */
 export class V3Error extends Error {
   /** @param {string} text the server's message */
-  constructor(text) {
+  constructor(text, isWrite = false) {
     const kind = errorKinds.find(([, pattern]) => pattern.test(text))?.[0] ?? 'other';
-    super(kind === 'denied' && !user() ? t('v3Error_guest') : t(`v3Error_${kind}`, { user: user(), text }));
+    const name = kind === 'denied' && !user() ? 'guest' : kind === 'timeout' && !isWrite ? 'readTimeout' : kind;
+    super(kind === 'other' ? explainRefusal(text) : t(`v3Error_${name}`, { user: user() }));
     this.kind = kind;
   }
 }
@@ -31,7 +33,7 @@ export class V3Error extends Error {
 /** @param {unknown} error @param {...string} kinds */
 export const isV3Error = (error, ...kinds) => error instanceof V3Error && kinds.includes(error.kind);
 
-/** @typedef {{ isWrite?: boolean, signal?: AbortSignal, waitsForEver?: boolean, requiresLeader?: boolean }} CallOptions */
+/** @typedef {{ isWrite?: boolean, signal?: AbortSignal, waitsForEver?: boolean, metadata?: Record<string, string> }} CallOptions */
 
 /** @type {{ login: unknown, token: Promise<string> } | null} */
 let session = null;
@@ -129,11 +131,11 @@ async function getToken() {
 }
 
 /** @param {string} path @param {string} body @param {string} authorization @param {CallOptions} options @returns {Promise<Response>} */
-async function post(path, body, authorization, { isWrite = false, signal, waitsForEver, requiresLeader }) {
-  const moreHeaders = requiresLeader ? { 'Grpc-Metadata-hasleader': 'true' } : {};
+async function post(path, body, authorization, { isWrite = false, signal, waitsForEver, metadata = {} }) {
+  const moreHeaders = Object.fromEntries(Object.entries(metadata).map(([name, value]) => [`Grpc-Metadata-${name}`, value]));
   try {
     return await open('POST', `v3/${path}`, /** @type {object} */ ({ body, authorization, isWrite, signal, waitsForEver, moreHeaders }));
   } catch (error) {
-    throw error instanceof Refusal ? new V3Error(error.message) : error;
+    throw error instanceof Refusal ? new V3Error(error.message, isWrite) : error;
   }
 }

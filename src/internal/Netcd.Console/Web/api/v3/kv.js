@@ -1,9 +1,9 @@
 // Reads keys in pages, and writes them with a guard on their mod revision.
-import { encodeRange, intersect, prefixRange } from './bytes.js';
+import { encodeRange, intersect, prefixRange } from '../bytes.js';
 import { call, write } from './gateway.js';
 import { readRange } from './range.js';
 
-/** @import { Bytes, KeyRange } from './bytes.js' */
+/** @import { Bytes, KeyRange } from '../bytes.js' */
 
 /**
  * @typedef {object} KeyValue
@@ -94,7 +94,7 @@ export async function writeAllIfUnchanged(puts, deletes) {
   return (await write('kv/txn', { compare, success })).succeeded === true;
 }
 
-/** Returns false if the key has changed. @param {KeyValue} kv */
+/** Returns false if the key has changed. @param {{ key: Bytes, modRevision: number }} version */
 export const deleteIfUnchanged = ({ key, modRevision }) => deleteIf(isAt(key, modRevision), { key: btoa(key) });
 
 /** Returns false if a key with the prefix was written after the revision. @param {Bytes} prefix @param {number} revision */

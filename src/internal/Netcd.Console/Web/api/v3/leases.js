@@ -1,7 +1,7 @@
 // Lists, grants and revokes leases. An ID is a decimal string, as in the gateway; users see it in hex, as in etcdctl.
 import { call, write } from './gateway.js';
 
-/** @import { Bytes } from './bytes.js' */
+/** @import { Bytes } from '../bytes.js' */
 /** @typedef {{ id: string, grantedTtl: number, ttl: number, keys: Bytes[] }} Lease */
 
 /** Returns the IDs in ascending order. @returns {Promise<string[]>} */
@@ -23,8 +23,16 @@ export const grantLease = async (ttl) => (await write('lease/grant', { TTL: ttl 
 /** @param {string} id */
 export const revokeLease = (id) => write('lease/revoke', { ID: id });
 
-/** Formats a lease or member ID. @param {string} id */
+/** Formats a member ID. @param {string} id */
 export const formatId = (id) => BigInt.asUintN(64, BigInt(id)).toString(16);
 
-/** Returns null for a text that is no lease ID. @param {string} hex */
-export const parseLeaseId = (hex) => (/^[0-9a-f]{1,16}$/i.test(hex) ? String(BigInt.asIntN(64, BigInt(`0x${hex}`))) : null);
+/** Formats a lease ID as etcdctl does. @param {string} id */
+export const formatLeaseId = (id) => formatId(id).padStart(16, '0');
+
+/** Returns the IDs that a text may mean: in hex, or in the decimal of etcdctl's JSON. @param {string} typed */
+export function parseLeaseId(typed) {
+  const text = typed.trim().replace(/^"|"$/g, '');
+  const [, sign, hex] = text.match(/^(-?)(?:0x)?([0-9a-f]{1,16})$/i) ?? [];
+  const ids = [hex && (sign ? -1n : 1n) * BigInt(`0x${hex}`), /^-?\d{1,19}$/.test(text) && BigInt(text)];
+  return ids.filter((id) => typeof id === 'bigint').map((id) => String(BigInt.asIntN(64, id)));
+}

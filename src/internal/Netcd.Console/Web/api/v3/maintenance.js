@@ -1,5 +1,5 @@
 // Reads the size, quota and alarms of the v3 store, and compacts it.
-import { open } from '../client.js';
+import { readMetrics } from '../cluster.js';
 import { call, isV3Error, write } from './gateway.js';
 
 /** @typedef {{ size: number | null, quota: number | null, revision: number | null, compacted: number | null }} StoreStatus */
@@ -10,11 +10,7 @@ import { call, isV3Error, write } from './gateway.js';
  * @returns {Promise<StoreStatus>} null for what is unknown
  */
 export async function readStatus() {
-  const metrics = await open('GET', 'metrics').then((/** @type {Response} */ response) => response.text(), () => '');
-  const metric = (/** @type {string} */ name) => {
-    const found = metrics.match(new RegExp(`^${name} (\\S+)$`, 'm'));
-    return found && Number(found[1]);
-  };
+  const metric = await readMetrics();
   const revision = metric('etcd_debugging_mvcc_current_revision');
   if (revision !== null) {
     const size = metric('netcd_mvcc_size_in_bytes') ?? metric('etcd_mvcc_db_total_size_in_bytes');

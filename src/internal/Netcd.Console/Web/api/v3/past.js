@@ -1,9 +1,9 @@
 // Asks a netcd about a past time: which revision it had then, and which keys its backup has.
 import { Refusal, request } from '../client.js';
-import { encodeRange } from './bytes.js';
+import { encodeRange } from '../bytes.js';
 import { parseKeyValue } from './kv.js';
 
-/** @import { KeyRange } from './bytes.js' */
+/** @import { KeyRange } from '../bytes.js' */
 /** @import { KeyValue } from './kv.js' */
 
 const secondsOf = (/** @type {Date} */ time) => String(Math.floor(time.getTime() / 1000));

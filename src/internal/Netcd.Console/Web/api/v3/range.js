@@ -13,7 +13,7 @@ export const isAtLearner = () => wasAtLearner;
 /** @param {object} request @param {AbortSignal} [signal] @returns {Promise<any>} */
 export async function readRange(request, signal) {
   try {
-    const response = await call('kv/range', request, { signal, requiresLeader: true }); // Fails at once without one.
+    const response = await call('kv/range', request, { signal, metadata: { hasleader: 'true' } }); // Fails at once without one.
     [wasLocal, wasAtLearner] = [false, false];
     return response;
   } catch (error) {
@@ -26,3 +26,6 @@ export async function readRange(request, signal) {
   wasLocal = !wasAtLearner; // A learner has a banner of its own.
   return response;
 }
+
+/** Returns the header of the cheapest read. @param {import('../bytes.js').KeyRange} range one that the user may read */
+export const readHeader = async ({ from }) => (await readRange({ key: btoa(from), count_only: true })).header;

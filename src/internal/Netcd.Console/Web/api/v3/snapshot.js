@@ -1,6 +1,6 @@
 // Reads a snapshot of the v3 store: the file that `etcdctl snapshot save` writes.
 import { t } from '../../parts/words.js';
-import { toArray } from './bytes.js';
+import { toArray } from '../bytes.js';
 import { stream, V3Error, withValidToken } from './gateway.js';
 
 /** @typedef {{ signal: AbortSignal, onprogress: (done: number, all: number) => void }} SnapshotOptions */

@@ -1,9 +1,10 @@
 // Follows the changes of key ranges, and reads their history.
-import { encodeRange } from './bytes.js';
+import { encodeRange } from '../bytes.js';
 import { dropToken, isV3Error, stream, V3Error } from './gateway.js';
 import { parseKeyValue } from './kv.js';
+import { mayBeOld, readHeader } from './range.js';
 
-/** @import { KeyRange } from './bytes.js' */
+/** @import { KeyRange } from '../bytes.js' */
 /** @import { KeyValue } from './kv.js' */
 /** @typedef {{ isDelete: boolean, kv: KeyValue, previous: KeyValue | null }} WatchEvent */
 
@@ -18,17 +19,22 @@ const eventsOf = (response) => (response.events ?? []).map((/** @type {any} */ e
 export class WatchFeed {
   /** @type {AbortController | null} */
   #running = null;
+  #isFirstStream = true;
+  /** Whether the stream has failed, and is not back yet. */
+  isBroken = false;
 
   /**
    * @param {KeyRange[]} ranges
-   * @param {number} revision the feed starts after it
+   * @param {any} header of a read. The feed starts after its revision.
    * @param {object} handlers
    * @param {(event: WatchEvent) => void} handlers.onevent
    * @param {(from: number, to: number) => void} handlers.ongap gets revisions that were compacted before the feed had read them
    * @param {() => void} handlers.ondenied the feed has stopped, because the user may no longer read a range
+   * @param {() => void} handlers.onrestore the feed has stopped, because the cluster has another history
    */
-  constructor(ranges, revision, handlers) {
-    this.watches = ranges.map((range) => ({ range, next: revision + 1 }));
+  constructor(ranges, header, handlers) {
+    this.watches = ranges.map((range) => ({ range, next: Number(header.revision) + 1 }));
+    this.header = header;
     this.handlers = handlers;
   }
 
@@ -48,8 +54,15 @@ export class WatchFeed {
   async #run(signal) {
     for (let backoffMs = backoffMinMs; !signal.aborted; backoffMs = Math.min(backoffMaxMs, backoffMs * 2)) {
       try {
-        await this.#follow(signal, () => { backoffMs = backoffMinMs; });
+        if (!this.#isFirstStream && await this.#wasRestored() && !signal.aborted) {
+          this.pause();
+          this.handlers.onrestore();
+          return;
+        }
+        this.#isFirstStream = false;
+        await this.#follow(signal, () => { [backoffMs, this.isBroken] = [backoffMinMs, false]; });
       } catch (error) {
+        this.isBroken = !signal.aborted;
         if (isV3Error(error, 'token')) {
           dropToken();
         } else if (isV3Error(error, 'guest', 'denied', 'login') && !signal.aborted) {
@@ -59,6 +72,17 @@ export class WatchFeed {
       }
       await new Promise((resolve) => setTimeout(resolve, backoffMs));
     }
+  }
+
+  /** A watch from a revision that a restored cluster has yet to reach would stay silent. */
+  async #wasRestored() {
+    const [old, header] = [this.header, await readHeader(this.watches[0].range)];
+    if (mayBeOld()) {
+      throw new V3Error('no leader');
+    }
+    this.header = header;
+    return header.cluster_id !== old.cluster_id || Number(header.raft_term) < Number(old.raft_term)
+      || this.watches.some(({ next }) => next > Number(header.revision) + 1);
   }
 
   /** @param {AbortSignal} signal @param {() => void} onresponse */

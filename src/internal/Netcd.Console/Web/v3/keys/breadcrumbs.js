@@ -1,9 +1,9 @@
 // Shows a key or prefix as links to the folders above it.
-import { formatKey } from '../../api/v3/bytes.js';
+import { formatKey } from '../../api/bytes.js';
 import { addressOf } from '../address.js';
-import { button, h, keyLabel, notify, t } from '../ui.js';
+import { button, h, keyLabel, notify, t } from '../../parts/ui.js';
 
-/** @import { Bytes } from '../../api/v3/bytes.js' */
+/** @import { Bytes } from '../../api/bytes.js' */
 
 /** @param {string} view @param {Bytes} key @param {number} revision */
 export function breadcrumbs(view, key, revision = 0) {

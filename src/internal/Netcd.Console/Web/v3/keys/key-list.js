@@ -1,6 +1,6 @@
 // Draws the rows of the tree or of a search, and handles mouse and keyboard. A visible placeholder reads the next page.
 import { clock } from '../../keys/keys-view.js';
-import { explain, h, keyLabel, preview, t, virtualList } from '../ui.js';
+import { explain, h, keyLabel, preview, t, virtualList } from '../../parts/ui.js';
 import { RowDetails } from './row-details.js';
 
 /** @import { KeySearch } from './key-search.js' */

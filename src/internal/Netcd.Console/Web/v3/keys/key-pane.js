@@ -1,26 +1,27 @@
 // Shows one key, now or at a past revision, and follows its changes.
-import { formatKey, prefixRange } from '../../api/v3/bytes.js';
+import { formatKey } from '../../api/bytes.js';
 import { get } from '../../api/v3/kv.js';
-import { formatId } from '../../api/v3/leases.js';
+import { formatLeaseId } from '../../api/v3/leases.js';
 import { isAtLearner } from '../../api/v3/range.js';
+import { keyActions } from '../../editing/key-dialogs.js';
+import { KeyEditor } from '../../editing/key-editor.js';
+import { v3Store } from '../../editing/v3-store.js';
 import { hasSigns } from '../../parts/element.js';
-import { isPressed } from '../../parts/press.js';
+import { button, bytes, facts, h, hint, named, number, problem, t } from '../../parts/ui.js';
+import { update } from '../../parts/update.js';
+import { identify, isEncrypted } from '../../values/kubernetes.js';
+import { ValueTabs } from '../../values/value-tabs.js';
+import { asText } from '../../values/value-text.js';
 import { addressOf } from '../address.js';
-import { button, bytes, facts, fill, h, hint, named, notify, number, problem, refill, t } from '../ui.js';
-import { identify, isEncrypted } from '../values/kubernetes.js';
-import { valueTabs } from '../values/value-tabs.js';
-import { asText } from '../values/value-text.js';
 import { backToTree, breadcrumbs } from './breadcrumbs.js';
-import { askToDelete } from './key-dialogs.js';
-import { KeyEditor } from './key-editor.js';
 import { KeyHistory } from './key-history.js';
 import { restoreButton } from './restore-dialog.js';
-import { askToCopy, askToExport, askToRename } from './subtree-dialogs.js';
+import { askToUndo } from './undo-dialog.js';
 
-/** @import { Bytes } from '../../api/v3/bytes.js' */
+/** @import { Bytes, KeyRange } from '../../api/bytes.js' */
 /** @import { KeyValue } from '../../api/v3/kv.js' */
 /** @import { WatchEvent } from '../../api/v3/watch.js' */
-/** @import { Page } from '../ui.js' */
+/** @import { Page } from '../../parts/ui.js' */
 
 export class KeyPane {
   /** @type {KeyValue | null} Null if the key does not exist. */
@@ -32,19 +33,17 @@ export class KeyPane {
   #editor = null;
   /** @type {KeyHistory | null} */
   #history = null;
-  /** @type {{ form: string | null }} */
-  #tab = { form: null };
+  #tabs = new ValueTabs(() => this.#historyElement());
+  #hasFailed = false;
 
-  /** @param {Page} page @param {HTMLElement} element @param {Bytes} key @param {number} revision 0 for the current one */
-  constructor(page, element, key, revision) {
+  /** @param {Page} page @param {HTMLElement} element @param {KeyRange[]} scope @param {Bytes} key @param {number} revision 0 for now */
+  constructor(page, element, scope, key, revision) {
     this.page = page;
     this.element = element;
+    this.scope = scope;
     this.key = key;
     this.revision = revision;
-    get(key, revision).then((kv) => {
-      this.#update(kv, kv?.modRevision ?? 0);
-      this.#render();
-    }, (error) => fill(element, this.#head(), problem(page, error)));
+    this.reload();
   }
 
   get isUnsaved() {
@@ -59,19 +58,41 @@ export class KeyPane {
   }
 
   draw() {
-    if (!this.#isStale) {
-      return;
-    }
-    if (this.#editor) {
-      this.#editor.warnIfChanged(this.#kv);
-    } else if (isPressed(this.element)) {
-      this.page.drawSoon(); // A redraw would lose the click.
-    } else {
-      this.#render();
+    if (this.#isStale) {
+      this.#isStale = false;
+      if (this.#editor) {
+        this.#editor.warnIfChanged(this.#kv);
+      } else {
+        update(this.element, this.#head(), this.#kv ? this.#describe(this.#kv) : this.#describeAbsence());
+      }
     }
   }
 
+  /** Forgets what it knows, which a restore may have outdated. */
+  reload() {
+    [this.#kv, this.#changedAt, this.#history] = [null, 0, null];
+    return this.#read();
+  }
+
+  async refresh() {
+    await (this.#hasFailed && this.#read());
+  }
+
   close() {}
+
+  async #read() {
+    try {
+      const kv = await get(this.key, this.revision);
+      this.#update(kv, kv?.modRevision ?? 0);
+      [this.#hasFailed, this.#isStale] = [false, true];
+      this.draw();
+    } catch (error) {
+      this.#hasFailed = true;
+      if (!this.#editor) {
+        update(this.element, this.#head(), problem(this.page, error));
+      }
+    }
+  }
 
   /** Responses and events arrive in any order, so only a later revision counts. @param {KeyValue | null} kv @param {number} revision */
   #update(kv, revision) {
@@ -85,53 +106,50 @@ export class KeyPane {
     return [backToTree(this.revision), breadcrumbs('keys', this.key, this.revision)];
   }
 
-  #render() {
-    this.#isStale = false;
-    const kv = this.#kv;
-    if (!kv) {
-      const before = this.#changedAt - 1;
-      fill(this.element, this.#head(),
-        h('p', { class: 'problem', role: 'status' }, before > 0 ? t('keyGone') : t('failNotFound', { key: formatKey(this.key) })),
-        before > 0 && h('p', null,
-          h('a', { href: addressOf('keys', { key: this.key, revision: before }) }, t('viewAt', { revision: before }))));
-      return;
-    }
-    const object = identify(kv.value);
-    const source = { scope: [prefixRange('')], key: this.key, isFolder: false, revision: this.revision };
-    refill(this.element, this.#head(),
+  #historyElement() {
+    return (this.#history ??= new KeyHistory(this.page, this.key, this.#kv, this.#kv ? 0 : this.#changedAt, this.revision)).element;
+  }
+
+  #describeAbsence() {
+    const before = this.#changedAt - 1;
+    return [
+      h('p', { class: 'problem', role: 'status' }, before > 0 ? t('keyGone') : t('failNotFound', { key: formatKey(this.key) })),
+      h('div', { class: 'actions' },
+        button(t('goBack'), () => askToUndo(this.scope, this.key, 0), 'writes'),
+        before > 0 && h('a', { href: addressOf('keys', { key: this.key, revision: before }) }, t('viewAt', { revision: before }))),
+      this.#historyElement(),
+    ];
+  }
+
+  /** @param {KeyValue} kv */
+  #describe(kv) {
+    const [object, lease] = [identify(kv.value), kv.lease && formatLeaseId(kv.lease)];
+    return [
       object && facts([[t('kind'), named(object.kind)], [t('name'), named(object.name)], [t('apiVersion'), named(object.apiVersion)]]),
       facts([
         [t('size'), bytes(kv.value.length)],
         [t('version'), number(kv.version)],
         [t('modRevision'), number(kv.modRevision)],
         [t('createRevision'), number(kv.createRevision)],
-        kv.lease && [t('lease'), isAtLearner() ? formatId(kv.lease)
-          : h('a', { href: addressOf('leases', { lease: formatId(kv.lease) }) }, formatId(kv.lease))],
+        lease && [t('lease'), isAtLearner() ? lease : h('a', { href: addressOf('leases', { lease }) }, lease)],
       ]),
-      this.revision !== 0 && h('div', { class: 'actions' }, restoreButton(kv)),
-      this.revision === 0 && h('div', { class: 'actions' },
-        button(t('edit'), () => this.#edit(kv), 'primary writes'),
-        button(t('copy'), () => askToCopy(source), 'writes'),
-        button(t('rename'), () => askToRename(source), 'writes'),
-        button(t('export'), () => askToExport(source), 'needs-voter'),
-        button(t('delete'), () => askToDelete(kv), 'danger writes')),
+      h('div', { class: 'actions' }, this.revision !== 0 ? restoreButton(kv) : [
+        button(t('edit'), () => this.#edit(kv), 'primary writes'), keyActions(v3Store(this.scope), { key: kv.key, isFolder: false }, kv),
+      ]),
       isEncrypted(kv.value) && hint(t('encryptedObject')),
       hasSigns(asText(kv.value)?.replaceAll('\r\n', '\n') ?? '') && hint(t('hasSigns')),
-      valueTabs(kv, this.#tab, () => (this.#history ??= new KeyHistory(this.#kv ?? kv)).element));
+      this.#tabs.show(kv),
+    ];
   }
 
   /** @param {KeyValue} kv */
   #edit(kv) {
-    this.#editor = new KeyEditor(kv, (current, isSaved) => {
+    this.#editor = new KeyEditor(v3Store(this.scope), kv, async () => {
       this.#editor = null;
-      this.#update(current, current?.modRevision ?? 0);
-      this.#render();
+      await this.#read();
       /** @type {HTMLElement | null} */ (this.element.querySelector('.actions .primary'))?.focus();
-      if (isSaved) {
-        notify(t('saved', { key: formatKey(this.key) }));
-      }
     });
-    fill(this.element, this.#head(), this.#editor.element);
+    update(this.element, this.#head(), this.#editor.element);
     this.#editor.value.input.focus();
   }
 }

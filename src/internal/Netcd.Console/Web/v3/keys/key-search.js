@@ -1,9 +1,9 @@
 // Finds the keys that contain a text. The API cannot search, so this scans key names in pages, for as long as the list wants more.
-import { prefixRange } from '../../api/v3/bytes.js';
+import { findsIn, parseKey, prefixRange } from '../../api/bytes.js';
 import { readPage } from '../../api/v3/kv.js';
 import { KeyNode } from './key-tree.js';
 
-/** @import { Bytes, KeyRange } from '../../api/v3/bytes.js' */
+/** @import { Bytes, KeyRange } from '../../api/bytes.js' */
 /** @import { WatchEvent } from '../../api/v3/watch.js' */
 /** @import { Row } from './key-tree.js' */
 
@@ -20,14 +20,14 @@ export class KeySearch {
   /** @type {Map<Bytes, KeyNode>} */
   #matches = new Map();
 
-  /** @param {KeyRange[]} scope @param {number} revision @param {Bytes} text @param {() => void} onchange */
+  /** @param {KeyRange[]} scope @param {number} revision @param {string} text @param {() => void} onchange */
   constructor(scope, revision, text, onchange) {
     this.scope = scope;
     this.revision = revision;
-    this.text = text;
+    this.isMatch = findsIn(text);
     this.onchange = onchange;
     // Start with the keys that begin with the text: they need no scan.
-    const [all, prefix] = [prefixRange(''), prefixRange(text)];
+    const [all, prefix] = [prefixRange(''), prefixRange(parseKey(text.trim()))];
     this.#remaining = [prefix, { from: all.from, end: prefix.from }, { from: prefix.end, end: all.end }];
   }
 
@@ -46,7 +46,7 @@ export class KeySearch {
   /** Applies a change to the ranges that are scanned. New matches go to the end. @param {WatchEvent} event */
   apply(event) {
     const { isDelete, kv } = event;
-    if (!kv.key.includes(this.text)) {
+    if (!this.isMatch(kv.key)) {
       return;
     }
     if (this.root.loading) {
@@ -79,7 +79,7 @@ export class KeySearch {
     const { kvs, next, revision } = await readPage(this.scope, range, { limit: pageSize, revision: this.revision, keysOnly: true });
     this.#remaining.splice(0, 1, ...(next === null ? [] : [{ from: next, end: range.end }]));
     this.scannedKeys += kvs.length;
-    for (const kv of kvs.filter(({ key }) => key.includes(this.text))) {
+    for (const kv of kvs.filter(({ key }) => this.isMatch(key))) {
       this.#add(kv.key).hasLease = kv.lease !== null;
     }
     if (this.isComplete) {

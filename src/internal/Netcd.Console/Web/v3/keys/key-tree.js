@@ -1,9 +1,9 @@
 // The keys as a tree by `/`. A folder is read in pages on demand, and each page skips the content of the subfolder that it ends in.
-import { firstKey, prefixEnd } from '../../api/v3/bytes.js';
+import { firstKey, prefixEnd } from '../../api/bytes.js';
 import { readPage } from '../../api/v3/kv.js';
-import { summarize } from '../values/value-text.js';
+import { summarize } from '../../values/value-text.js';
 
-/** @import { Bytes, KeyRange } from '../../api/v3/bytes.js' */
+/** @import { Bytes, KeyRange } from '../../api/bytes.js' */
 /** @import { WatchEvent } from '../../api/v3/watch.js' */
 
 /** A row is a node, or the placeholder for the part of a folder that is not read yet. @typedef {{ node: KeyNode, isMore: boolean }} Row */
@@ -16,8 +16,8 @@ const longPageSize = 5000;
 /** A page may add only one subfolder. Reading on to this many rows saves waiting for a frame between the pages. */
 const rowsPerLoad = 12;
 
-/** How many loads of one folder are made to reach a key that the address names. */
-const revealLoadsMax = 25;
+/** On the way to a key that the address names, the pages get long after so many loads of one folder. */
+const shortLoadsMax = 5;
 
 /** A key, or a folder: a prefix that ends in `/`. A key and a folder may have the same name. */
 export class KeyNode {
@@ -113,10 +113,10 @@ export class KeyTree {
   }
 
   /**
-   * Opens the folders down to a key or folder. Returns null if it does not exist, or lies too far into a large folder.
-   * @param {Bytes} key @param {boolean} isFolder @returns {Promise<KeyNode | null>}
+   * Opens the folders down to a key or folder. Returns null if it does not exist.
+   * @param {Bytes} key @param {boolean} isFolder @param {() => boolean} isWanted @returns {Promise<KeyNode | null>}
    */
-  async reveal(key, isFolder) {
+  async reveal(key, isFolder, isWanted) {
     /** @type {KeyNode | null} */
     let node = this.root;
     while (node?.isFolder) {
@@ -124,8 +124,8 @@ export class KeyTree {
       if (isFolder && node.key === key) {
         break;
       }
-      for (let loads = 0; loads < revealLoadsMax && !node.error && !node.childFor(key, false) && !isRead(node, key); loads++) {
-        await this.loadMore(node);
+      for (let loads = 0; isWanted() && !node.error && !node.childFor(key, false) && !isRead(node, key); loads++) {
+        await this.loadMore(node, loads >= shortLoadsMax);
       }
       node = node.childFor(key, false);
     }

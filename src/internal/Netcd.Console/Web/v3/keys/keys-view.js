@@ -1,17 +1,20 @@
 // The v3 keys: the tree or a search on one side, and the chosen key or prefix on the other.
 import { user } from '../../api/client.js';
-import { isAllKeys, parseKey } from '../../api/v3/bytes.js';
-import { mayBeOld, readRange } from '../../api/v3/range.js';
+import { isAllKeys } from '../../api/bytes.js';
+import { mayBeOld, readHeader } from '../../api/v3/range.js';
+import { askToCreate } from '../../editing/key-dialogs.js';
+import { v3Store } from '../../editing/v3-store.js';
+import { update } from '../../parts/update.js';
 import { currentTarget, navigate } from '../address.js';
-import { button, fill, h, number, problem, t, textInput } from '../ui.js';
-import { askForRevision, askToCreate } from './key-dialogs.js';
+import { button, fill, h, number, problem, t, textInput } from '../../parts/ui.js';
 import { KeyList } from './key-list.js';
 import { KeyPane } from './key-pane.js';
 import { KeySearch } from './key-search.js';
 import { KeyTree } from './key-tree.js';
 import { PrefixPane } from './prefix-pane.js';
+import { askForRevision } from './revision-dialog.js';
 
-/** @import { Page, View } from '../ui.js' */
+/** @import { Page, View } from '../../parts/ui.js' */
 
 const searchDelayMs = 150;
 
@@ -20,7 +23,7 @@ export function v3KeysView(page) {
   let target = { key: '', prefix: '', revision: 0 };
   /** @type {KeyPane | PrefixPane | null} */
   let pane = null;
-  let [generation, searchTimer] = [0, 0];
+  let [generation, searchTimer, hasFailed] = [0, 0, false];
 
   const list = new KeyList(({ key, isFolder }) => navigate('keys', { [isFolder ? 'prefix' : 'key']: key, revision: target.revision }));
   const searchInput = textInput('search', {
@@ -29,7 +32,7 @@ export function v3KeysView(page) {
   const status = h('p', { class: 'hint', role: 'status' });
   const pastNotice = h('div', { class: 'warning toolbar', hidden: true });
   const oldNotice = h('p', { class: 'warning', role: 'status', hidden: true }, t('keysMayBeOld'));
-  const create = button(t('new'), () => askToCreate(target.prefix || target.key.replace(/[^/]*$/, '')), 'writes');
+  const create = button(t('new'), () => askToCreate(v3Store([]), target.prefix || target.key.replace(/[^/]*$/, '')), 'writes');
   const paneBox = h('div', { class: 'pane' });
   const element = h('section', { class: 'keys' },
     h('div', { class: 'side' },
@@ -48,10 +51,14 @@ export function v3KeysView(page) {
     },
     onreset: () => {
       list.setTree(null);
-      open(pane instanceof KeyPane && pane.isUnsaved);
+      open(isUnsaved());
     },
   };
-  return { element, open: () => open(false), draw, close, oncluster, isUnsaved: () => pane instanceof KeyPane && pane.isUnsaved };
+  return { element, open: () => open(false), draw, close, refresh, isUnsaved };
+
+  function isUnsaved() {
+    return pane instanceof KeyPane && pane.isUnsaved;
+  }
 
   /** @param {boolean} keepsPane */
   async function open(keepsPane) {
@@ -62,6 +69,7 @@ export function v3KeysView(page) {
       if (own !== generation) {
         return;
       }
+      hasFailed = false;
       const { key, prefix, revision } = target;
       const isNewTree = list.tree?.revision !== revision;
       const tree = list.tree && !isNewTree ? list.tree : new KeyTree(scope, revision, page.drawSoon);
@@ -70,25 +78,30 @@ export function v3KeysView(page) {
         search();
       }
       drawFrame();
-      if (!keepsPane) {
+      if (keepsPane) {
+        pane?.reload();
+      } else {
         pane?.close();
         const content = h('div', { class: 'pane-content' }); // A response for an earlier pane then changes nothing visible.
         fill(paneBox, content);
-        pane = key ? new KeyPane(page, content, key, revision) : new PrefixPane(page, content, scope, prefix, revision);
+        pane = key ? new KeyPane(page, content, scope, key, revision) : new PrefixPane(page, content, scope, prefix, revision);
       }
       if (key || prefix) {
-        const node = await tree.reveal(key || prefix, !key);
+        const node = await tree.reveal(key || prefix, !key, () => own === generation);
         list.activate(own === generation ? node : null);
       } else if (isNewTree) {
         await tree.openSingleFolders();
       }
     } catch (error) {
       if (own === generation) {
+        hasFailed = true;
         list.setTree(null);
+        element.classList.add('has-choice');
+      }
+      if (own === generation && !keepsPane) {
         pane?.close();
         pane = null;
-        element.classList.add('has-choice');
-        fill(paneBox, problem(page, error));
+        update(paneBox, problem(page, error));
       }
     }
     page.drawSoon();
@@ -99,7 +112,7 @@ export function v3KeysView(page) {
     list.selected = { key: key || prefix, isFolder: !key };
     element.classList.toggle('has-choice', Boolean(key || prefix));
     [pastNotice.hidden, create.hidden] = [revision === 0, revision !== 0];
-    fill(pastNotice, h('span', { class: 'grow' }, t('viewingRevision', { revision })),
+    update(pastNotice, h('span', { class: 'grow' }, t('viewingRevision', { revision })),
       button(t('backToCurrent'), () => navigate('keys', { key, prefix })));
     list.list.draw();
   }
@@ -114,16 +127,19 @@ export function v3KeysView(page) {
     const text = found
       ? t(found.isComplete ? 'searchDone' : 'searchSoFar', { n: found.root.children.length, keys: number(found.scannedKeys) })
       : isLimited ? t('limitedScope', { user: user() }) : '';
-    if (status.textContent !== text) {
-      fill(status, text);
-    }
+    update(status, text || null);
   }
 
-  /** Ends the notice once a leader confirms a read. The watch brings what the member has missed. */
-  function oncluster() {
+  async function refresh() {
+    if (hasFailed) {
+      await open(isUnsaved());
+    }
+    const failed = list.rows.filter(({ node }) => node.error);
+    failed.forEach(({ node }) => { node.error = null; }); // Its placeholder then reads again.
+    await pane?.refresh();
     const [first] = list.tree?.scope ?? [];
-    if (mayBeOld() && first) {
-      readRange({ key: btoa(first.from), count_only: true }).then(page.drawSoon, () => {}); // The banner reports a member that fails.
+    if (failed.length > 0 || (first && !oldNotice.hidden)) {
+      await readHeader(first).finally(page.drawSoon); // A leader's response ends the notice.
     }
   }
 
@@ -134,7 +150,7 @@ export function v3KeysView(page) {
 
   function search() {
     const { tree } = list;
-    list.search = tree && searchInput.value ? new KeySearch(tree.scope, tree.revision, parseKey(searchInput.value), page.drawSoon) : null;
+    list.search = tree && searchInput.value.trim() ? new KeySearch(tree.scope, tree.revision, searchInput.value, page.drawSoon) : null;
     list.list.element.scrollTop = 0;
     page.drawSoon();
   }

@@ -1,30 +1,37 @@
 // A folder as it was: read from the member's history or from the backup, and compared with what it is now.
-import { formatKey, prefixRange } from '../../api/v3/bytes.js';
+import { prefixEnd, prefixRange } from '../../api/bytes.js';
 import { isV3Error } from '../../api/v3/gateway.js';
 import { getLease } from '../../api/v3/leases.js';
 import { readBackup, revisionAt } from '../../api/v3/past.js';
-import { explain, readEach, t } from '../ui.js';
-import { readEntries } from './subtree.js';
+import { asFolder } from '../../editing/key-store.js';
+import { readEntries } from '../../editing/v3-store.js';
+import { explain, readEach, t } from '../../parts/ui.js';
 
-/** @import { Bytes, KeyRange } from '../../api/v3/bytes.js' */
-/** @import { Entry, Step } from './subtree.js' */
+/** @import { Bytes, KeyRange } from '../../api/bytes.js' */
+/** @import { Entry, Step } from '../../editing/key-store.js' */
 
 /** @typedef {{ entries: Entry[], revision: number, isFromBackup: boolean }} PastFolder Each path is a whole key. */
 /** @typedef {Step & { current: Bytes | null }} Difference */
 
-/** @param {KeyRange[]} scope @param {Bytes} prefix @param {number} revision @returns {Promise<PastFolder>} */
-export const readAtRevision = async (scope, prefix, revision) =>
-  ({ entries: await readEntries(scope, prefixRange(prefix), '', revision), revision, isFromBackup: false });
+/** The name `/app` means that key and the folder `/app/`, and not `/apple`. @param {Bytes} name */
+const rangeOf = (name) => ({ from: prefixRange(name).from, end: prefixEnd(asFolder(name)) });
+
+/** @param {Entry[]} entries @param {Bytes} name */
+const within = (entries, name) => entries.filter(({ path }) => path === name || path.startsWith(asFolder(name)));
+
+/** @param {KeyRange[]} scope @param {Bytes} name @param {number} revision 0 for now @returns {Promise<PastFolder>} */
+export const readAtRevision = async (scope, name, revision) =>
+  ({ entries: within(await readEntries(scope, rangeOf(name), '', revision), name), revision, isFromBackup: false });
 
 /**
  * Asks the backup only if the member's history does not have the time.
- * @param {KeyRange[]} scope @param {Bytes} prefix @param {Date} time @param {AbortSignal} signal @returns {Promise<PastFolder>}
+ * @param {KeyRange[]} scope @param {Bytes} name @param {Date} time @param {AbortSignal} signal @returns {Promise<PastFolder>}
  */
-export async function readAtTime(scope, prefix, time, signal) {
+export async function readAtTime(scope, name, time, signal) {
   const revision = await revisionAt(time);
   try {
     if (revision !== null) {
-      return await readAtRevision(scope, prefix, revision);
+      return await readAtRevision(scope, name, revision);
     }
   } catch (error) {
     if (!isV3Error(error, 'compacted')) {
@@ -32,9 +39,9 @@ export async function readAtTime(scope, prefix, time, signal) {
     }
   }
   try {
-    const found = await readBackup(time, prefixRange(prefix), signal);
+    const found = await readBackup(time, rangeOf(name), signal);
     const entries = found.kvs.map(({ key, value, lease }) => ({ path: key, value, lease, ttl: 0 }));
-    return { entries, revision: found.revision, isFromBackup: true };
+    return { entries: within(entries, name), revision: found.revision, isFromBackup: true };
   } catch (error) {
     const { status, message } = /** @type {any} */ (error);
     const reason = status === 401 ? t('backupForRoot') : message === '404 page not found' ? t('backupNeedsMember') : explain(error);
@@ -59,7 +66,7 @@ export async function compare(past, present, { deletesLater, dropsEndedLeases })
   const steps = [];
   let leftOut = 0;
   for (const { old, now } of changed) {
-    const hasEnded = old.lease !== null && !live.has(old.lease);
+    const hasEnded = old.lease && !live.has(old.lease);
     if (hasEnded && !now && !dropsEndedLeases) {
       leftOut++;
     } else if (!hasEnded || old.value !== now?.value) {
@@ -74,4 +81,4 @@ export async function compare(past, present, { deletesLater, dropsEndedLeases })
 
 /** @param {Step['kind']} kind @param {Entry} entry @param {Entry | undefined} now @returns {Difference} */
 const stepOf = (kind, entry, now) =>
-  ({ key: formatKey(entry.path), kind, entry, target: entry.path, modRevision: now?.modRevision ?? 0, current: now?.value ?? null });
+  ({ kind, entry, target: entry.path, modRevision: now?.modRevision ?? 0, current: now?.value ?? null });

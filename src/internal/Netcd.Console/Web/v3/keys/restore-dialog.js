@@ -1,12 +1,12 @@
 // Puts an old value of a key back, as a new revision. It replaces only the version that the dialog shows.
-import { formatKey } from '../../api/v3/bytes.js';
+import { formatKey } from '../../api/bytes.js';
 import { isV3Error } from '../../api/v3/gateway.js';
 import { get, putIfUnchanged } from '../../api/v3/kv.js';
-import { formatId, getLease } from '../../api/v3/leases.js';
+import { formatLeaseId, getLease } from '../../api/v3/leases.js';
 import { navigate } from '../address.js';
-import { ask, button, explain, fill, h, hint, keyLabel, notify, t } from '../ui.js';
-import { diffTable } from '../values/diff.js';
-import { isObject } from '../values/kubernetes.js';
+import { ask, button, explain, fill, h, hint, keyLabel, notify, t } from '../../parts/ui.js';
+import { diffTable } from '../../values/diff.js';
+import { isObject } from '../../values/kubernetes.js';
 
 /** @import { KeyValue } from '../../api/v3/kv.js' */
 
@@ -44,10 +44,11 @@ async function askToRestore(old) {
     const lease = current ? current.lease : old.lease && await getLease(old.lease, false) && old.lease;
     shown = { modRevision: current?.modRevision ?? 0, lease };
     const titles = /** @type {[string, string]} */ (
-      [t('serverAt', { revision: shown.modRevision }), t('revisionNumber', { revision })]);
+      [t('v3Theirs', { revision: shown.modRevision }), t('revisionNumber', { revision })]);
     fill(preview,
       current ? diffTable(titles, current.value, value) : h('p', null, t('restoreCreates')),
-      lease ? hint(t('restoreWithLease', { id: formatId(lease) })) : old.lease && h('p', { class: 'warning' }, t('restoreWithoutLease')));
+      lease ? hint(t('restoreWithLease', { id: formatLeaseId(lease) }))
+        : old.lease && h('p', { class: 'warning' }, t('restoreWithoutLease')));
   }
 
   /** Returns null if the key has changed, or its lease has ended. */

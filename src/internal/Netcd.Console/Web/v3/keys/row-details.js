@@ -1,7 +1,7 @@
 // Reads what only visible rows need: the number of keys of a folder, and the summary of a value.
 import { countKeys, get } from '../../api/v3/kv.js';
-import { t } from '../ui.js';
-import { summarize } from '../values/value-text.js';
+import { t } from '../../parts/ui.js';
+import { summarize } from '../../values/value-text.js';
 
 /** @import { KeyNode, KeyTree } from './key-tree.js' */
 

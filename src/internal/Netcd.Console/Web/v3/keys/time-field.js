@@ -1,6 +1,6 @@
 // The field in which a user picks a past second, in the browser's zone.
 import { now } from '../../api/client.js';
-import { field, h, t, textOf } from '../ui.js';
+import { field, h, t, textOf } from '../../parts/ui.js';
 
 /** @param {number | null} time in Unix ms; null to leave it empty and optional */
 export function timeField(time) {

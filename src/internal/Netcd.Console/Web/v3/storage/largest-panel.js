@@ -1,6 +1,7 @@
 // Shows the largest prefixes and those with a quota, as the member counts them from its index. Only a netcd does, and only for root.
 import { request } from '../../api/client.js';
-import { bytes, fill, h, number, t, table } from '../ui.js';
+import { bytes, h, number, t, table } from '../../parts/ui.js';
+import { update } from '../../parts/update.js';
 
 /** @typedef {{ prefix: string, keys: number, bytes: number, historyBytes: number, limitKeys?: number, limitBytes?: number }} Usage */
 
@@ -25,8 +26,8 @@ export class LargestPanel {
       const fullest = quotas.sort((one, other) => shareOf(other) - shareOf(one)).slice(0, rowsMax);
       const full = fullest.filter((usage) => shareOf(usage) >= quotaWarning && shareOf(usage) < Infinity).slice(0, warningsMax);
       this.warnings.hidden = full.length === 0;
-      fill(this.warnings, full.map(drawWarning));
-      fill(this.element, draw(t('prefixQuotas'), fullest), draw(t('largestPrefixes'), v3));
+      update(this.warnings, full.map(drawWarning));
+      update(this.element, draw(t('prefixQuotas'), fullest), draw(t('largestPrefixes'), v3));
     }
   }
 

@@ -1,7 +1,6 @@
 // Downloads a snapshot of the v3 store. Closing the dialog cancels it.
 import { readSnapshot } from '../../api/v3/snapshot.js';
-import { save } from '../../keys/key-dialogs.js';
-import { ask, bytes, fill, h, hint, notify, t } from '../ui.js';
+import { ask, bytes, fill, h, hint, notify, saveFile, t } from '../../parts/ui.js';
 
 const progressIntervalMs = 200;
 
@@ -18,7 +17,7 @@ export function askForSnapshot() {
       const name = `snapshot-${new Date().toISOString().replace(/[-:]|\.\d+/g, '')}.db`;
       fill(progress, h('progress', { 'aria-label': t('snapshotTitle') }));
       const file = await readSnapshot({ signal: cancellation.signal, onprogress }).finally(() => fill(progress));
-      save(name, file);
+      saveFile(name, file);
       notify(t('snapshotSaved', { name, size: bytes(file.size) }));
     },
   });

@@ -1,77 +1,78 @@
 // Shows the quota, the alarms and the compaction of the v3 store, and what fills it.
-import { formatId } from '../../api/v3/leases.js';
-import { compact, disarm, listAlarms, readStatus } from '../../api/v3/maintenance.js';
-import { isPressed } from '../../parts/press.js';
+import { compact, disarm, readStatus } from '../../api/v3/maintenance.js';
+import { describeAlarm } from '../../page/banners.js';
+import { Report } from '../../parts/report.js';
+import { update } from '../../parts/update.js';
 import { currentTarget, parseRevision } from '../address.js';
-import { ask, button, bytes, facts, field, h, hint, notify, number, problem, refill, t, textInput, textOf } from '../ui.js';
+import { ask, button, bytes, facts, field, h, hint, notify, number, t, textInput, textOf } from '../../parts/ui.js';
 import { LargestPanel, quotaWarning } from './largest-panel.js';
 import { askForSnapshot } from './snapshot-dialog.js';
 import { UsagePanel } from './usage-panel.js';
 
 /** @import { Alarm, StoreStatus } from '../../api/v3/maintenance.js' */
-/** @import { Page, View } from '../ui.js' */
-
-const refreshMs = 5000;
+/** @import { Page, View } from '../../parts/ui.js' */
 
 /** A smaller store is analyzed without asking. */
 const analyzedAtOnceBytes = 20_000_000;
 
 /** @param {Page} page @returns {View} */
 export function storageView(page) {
-  let [generation, timer] = [0, 0];
-  const state = h('div', { class: 'stack' });
+  /** @type {StoreStatus | null} */
+  let store = null;
+  let largestRound = 0;
+  const alarms = h('div', { class: 'stack' });
+  const state = new Report(page, read);
   const largest = new LargestPanel();
   const usage = new UsagePanel(page);
-  return { element: h('section', { class: 'report' }, largest.warnings, state, largest.element, usage.element), open, close };
+  const element = h('section', { class: 'report' }, alarms, largest.warnings, state.element, largest.element, usage.element);
+  return { element, open, refresh, close, onstatus: () => update(alarms, page.status.alarms.map(drawAlarm)) };
 
   async function open() {
     close();
-    const status = await refresh();
-    if (status) {
-      largest.show();
-      usage.show(currentTarget().prefix, (status.size ?? Infinity) < analyzedAtOnceBytes);
+    await state.open();
+    analyze();
+  }
+
+  async function refresh() {
+    const hadFailed = state.hasFailed || (usage.hasFailed && largestRound !== page.status.round);
+    await state.refresh();
+    if (hadFailed && !state.hasFailed) {
+      analyze();
+    } else if (largestRound !== page.status.round) {
+      largestRound = page.status.round;
+      await largest.show();
     }
   }
 
   function close() {
-    generation++;
-    clearTimeout(timer);
     largest.stop();
     usage.stop();
   }
 
-  /** Returns null if it failed, or the view has moved on. */
-  async function refresh() {
-    clearTimeout(timer);
-    const own = ++generation;
-    let [status, elements] = [/** @type {StoreStatus | null} */ (null), /** @type {unknown} */ (null)];
-    try {
-      currentTarget(); // Rejects an invalid address.
-      const alarms = await listAlarms();
-      status = await readStatus();
-      elements = [alarms.map(drawAlarm), drawQuota(status), drawRevisions(status, alarms)];
-    } catch (error) {
-      elements = problem(page, error);
+  function analyze() {
+    if (store && !state.hasFailed && element.isConnected) {
+      largestRound = page.status.round;
+      largest.show();
+      usage.show(currentTarget().prefix, (store.size ?? Infinity) < analyzedAtOnceBytes);
     }
-    if (own !== generation) {
-      return null;
-    }
-    if (!isPressed(state)) { // A redraw would lose the click.
-      refill(state, elements);
-    }
-    timer = setTimeout(status ? refresh : open, refreshMs);
-    return status;
+  }
+
+  async function read() {
+    currentTarget(); // Rejects an invalid address.
+    store = await readStatus();
+    return [drawQuota(store), drawRevisions(store, page.status.alarms)];
   }
 
   /** @param {Alarm} alarm */
   function drawAlarm(alarm) {
-    const title = t('alarmRaised', { alarm: alarm.alarm, member: formatId(alarm.memberID ?? '0') });
+    const title = describeAlarm(page.status, alarm);
     const advice = t(alarm.alarm === 'NOSPACE' ? 'noSpaceAdvice' : 'corruptAdvice');
     const askToDisarm = () => ask({
-      title, action: t('disarm'), isDangerous: true, body: h('p', null, advice), act: () => disarm(alarm).then(open),
+      title, action: t('disarm'), isDangerous: true, body: h('p', null, advice), act: () => disarm(alarm).then(() => page.status.refresh()),
     });
-    return h('div', { class: 'quorum bad' },
-      h('div', null, h('p', { class: 'large-text' }, title), h('p', null, advice)), button(t('disarm'), askToDisarm, 'writes'));
+    return h('div', { class: 'quorum bad', 'data-key': title },
+      h('div', null, h('p', { class: 'large-text' }, title), h('p', null, advice)),
+      alarm.memberID && button(t('disarm'), askToDisarm, 'writes'));
   }
 
   /** @param {StoreStatus} status */

@@ -2,17 +2,18 @@
 import { request } from '../../api/client.js';
 import { addressOf } from '../address.js';
 import { breadcrumbs } from '../keys/breadcrumbs.js';
-import { button, bytes, fill, h, hint, keyLabel, number, problem, t, table } from '../ui.js';
+import { button, bytes, fill, h, hint, keyLabel, number, problem, t, table, time } from '../../parts/ui.js';
 import { UsageScan } from './usage.js';
 
-/** @import { Bytes } from '../../api/v3/bytes.js' */
-/** @import { Page } from '../ui.js' */
+/** @import { Bytes } from '../../api/bytes.js' */
+/** @import { Page } from '../../parts/ui.js' */
 /** @import { Usage } from './usage.js' */
 
 const rowsMax = 50;
 
 export class UsagePanel {
   element = h('div', { class: 'stack usage' });
+  hasFailed = false;
   #running = new AbortController();
 
   /** @param {Page} page */
@@ -35,6 +36,7 @@ export class UsagePanel {
   }
 
   stop() {
+    this.hasFailed = false;
     this.#running.abort();
   }
 
@@ -46,12 +48,13 @@ export class UsagePanel {
     fill(content, h('div', { class: 'toolbar' }, progress, button(t('cancel'), () => this.show(prefix, false))));
     try {
       const scan = new UsageScan(await this.page.v3.connect(), prefix);
-      const isNetcd = this.page.cluster?.isNetcd ?? await request('GET', 'netcd/members', {}).then(() => true, () => false);
+      const isNetcd = this.page.status.cluster?.isNetcd ?? await request('GET', 'netcd/members', {}).then(() => true, () => false);
       await scan.run(isNetcd, signal, () => fill(progress, t('analyzing', { keys: scan.total.keys, old: scan.total.oldRevisions })));
       signal.throwIfAborted();
-      fill(content, drawResult(scan, isNetcd));
+      fill(content, hint(t('analyzedAt', { time: time(new Date()) })), drawResult(scan, isNetcd));
     } catch (error) {
       if (!signal.aborted) {
+        this.hasFailed = true;
         fill(content, problem(this.page, error));
       }
     }

@@ -1,9 +1,9 @@
 // Measures what fills a prefix, by the folders and keys directly below it.
-import { intersect, prefixRange } from '../../api/v3/bytes.js';
+import { intersect, prefixRange } from '../../api/bytes.js';
 import { readPage } from '../../api/v3/kv.js';
 import { readHistory } from '../../api/v3/watch.js';
 
-/** @import { Bytes, KeyRange } from '../../api/v3/bytes.js' */
+/** @import { Bytes, KeyRange } from '../../api/bytes.js' */
 /** @import { KeyValue } from '../../api/v3/kv.js' */
 
 /**

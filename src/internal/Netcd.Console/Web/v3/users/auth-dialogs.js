@@ -1,14 +1,13 @@
 // The dialogs that change v3 users, roles and permissions. Each calls `ondone` after its change.
 import { logIn, logOut, user as currentUser } from '../../api/client.js';
 import * as auth from '../../api/v3/auth.js';
-import { firstKey, noEnd, parseKey, prefixEnd } from '../../api/v3/bytes.js';
-import { passwordField } from '../../users/users-view.js';
-import { ask, checkName, field, h, named, nameToType, notify, select, t, textInput, textOf } from '../ui.js';
+import { firstKey, formatKey, isAllKeys, noEnd, parseKey, prefixEnd } from '../../api/bytes.js';
+import { askToDestroy, surveyByListing } from '../../parts/destroy-dialog.js';
+import { ask, consequences, field, fill, h, named, notify, readEach, select, staysOpen, t, textInput, textOf } from '../../parts/ui.js';
+import { describeHolders, readPassword, rootPasswordFields, userFields } from '../../users/user-forms.js';
 
 /** @import { Permission, User } from '../../api/v3/auth.js' */
 /** @typedef {() => unknown} Done */
-
-const consequences = (/** @type {string[]} */ ...texts) => h('ul', { class: 'consequences' }, texts.map((text) => h('li', null, text)));
 
 /** Sets root's password first, so that nobody is locked out by a forgotten one. @param {User | undefined} root @param {Done} ondone */
 export function askToEnable(root, ondone) {
@@ -16,12 +15,9 @@ export function askToEnable(root, ondone) {
   ask({
     title: t('turnOn'),
     action: t('turnOn'),
-    body: [
-      consequences(t('v3EnableMeans'), t('v3EnableGuardsV2')),
-      passwordField(t('rootPassword'), 'new-password', t(root ? 'replacesRootPassword' : 'createsRoot'), true),
-    ],
+    body: [consequences([t('v3EnableMeans'), t('v3EnableGuardsV2')]), rootPasswordFields(exists)],
     act: async (data) => {
-      const password = textOf(data, 'password');
+      const password = readPassword(data, 'root');
       await (exists ? auth.changePassword : auth.addUser)('root', password);
       exists = true;
       await auth.grantRole('root', 'root');
@@ -38,7 +34,7 @@ export function askToDisable(ondone) {
     title: t('turnOff'),
     action: t('turnOff'),
     isDangerous: true,
-    body: consequences(t('v3DisableMeans')),
+    body: consequences([t('v3DisableMeans')]),
     act: async () => {
       await auth.setAuthEnabled(false);
       logOut();
@@ -58,13 +54,13 @@ export function askToEditUser(user, roles, ondone) {
     title: user?.name ?? t('newUser'),
     action: t('save'),
     body: [
-      !user && field(t('name'), textInput('name', { required: true })),
-      passwordField(t(user ? 'newPassword' : 'password'), 'new-password', user ? t('passwordStays') : '', !user),
+      userFields(user?.name),
       h('fieldset', null, h('legend', null, t('roles')), roles.map((role) =>
         h('label', { class: 'check' }, h('input', { type: 'checkbox', name: 'role', value: role, checked: held.has(role) }), named(role)))),
     ],
     act: async (data) => {
-      const [name, password] = [savedName ?? textOf(data, 'name'), textOf(data, 'password')];
+      const name = savedName ?? textOf(data, 'name');
+      const password = readPassword(data, name);
       const wanted = data.getAll('role').map(String);
       try {
         if (password) {
@@ -103,31 +99,44 @@ export function askToAddRole(ondone) {
   });
 }
 
-/** @param {string} role @param {Done} ondone */
+/**
+ * A role has one permission for a range, so a grant first shows the one that it would replace.
+ * @param {string} role @param {Done} ondone
+ */
 export function askToGrant(role, ondone) {
-  const extent = select('extent', ['prefix', 'key', 'range']);
+  const extent = select('extent', ['prefix', 'key', 'range', 'all']);
+  const key = field(t('key'), textInput('key'));
   const end = Object.assign(field(t('rangeEnd'), textInput('end'), t('rangeEndHint')), { hidden: true });
-  extent.addEventListener('change', () => { end.hidden = extent.value !== 'range'; });
-  ask({
+  const warning = h('p', { class: 'warning', role: 'status' });
+  extent.addEventListener('change', () => { [key.hidden, end.hidden] = [extent.value === 'all', extent.value !== 'range']; });
+  const { submit } = ask({
     title: t('grantTo', { role }),
     action: t('grant'),
-    body: [
-      field(t('permission'), select('access', ['READ', 'WRITE', 'READWRITE'])),
-      field(t('appliesTo'), extent),
-      field(t('key'), textInput('key'), t('grantKeyHint')),
-      end,
-    ],
+    body: [field(t('permission'), select('access', ['READ', 'WRITE', 'READWRITE'])), field(t('appliesTo'), extent), key, end, warning],
     act: async (data) => {
       const keys = parseKeys(extent.value, parseKey(textOf(data, 'key')), parseKey(textOf(data, 'end')));
-      await auth.grantPermission(role, { type: textOf(data, 'access'), ...keys });
-      await ondone();
+      const wanted = { type: textOf(data, 'access'), ...keys };
+      const lost = { READ: 'WRITE', WRITE: 'READ' }[wanted.type];
+      const old = (await auth.getRole(role)).permissions
+        .find((one) => lost && one.type.includes(lost) && describeKeys(one) === describeKeys(wanted));
+      const text = old && t('grantReplaces', { old: describePermission(old), lost: t(`access_${lost}`) });
+      if (text && text !== warning.textContent) {
+        fill(warning, text);
+        submit.textContent = t('replace');
+        return staysOpen;
+      }
+      await auth.grantPermission(role, wanted);
+      return ondone();
     },
   });
 }
 
 /** @param {string} extent @param {string} key @param {string} end */
 function parseKeys(extent, key, end) {
-  if (extent === 'key' && !key) {
+  if (extent === 'all') {
+    return { key: firstKey, rangeEnd: '\0' };
+  }
+  if (!key && !(extent === 'range' && end)) {
     throw new Error(t('keyMissing'));
   }
   const rangeEnd = extent === 'key' ? '' : extent === 'prefix' ? prefixEnd(key) : end || noEnd;
@@ -137,13 +146,13 @@ function parseKeys(extent, key, end) {
   return { key: key || firstKey, rangeEnd: rangeEnd === noEnd ? '\0' : rangeEnd };
 }
 
-/** @param {string} role @param {Permission} permission @param {string} description @param {Done} ondone */
-export function askToRevoke(role, permission, description, ondone) {
+/** @param {string} role @param {Permission} permission @param {Done} ondone */
+export function askToRevoke(role, permission, ondone) {
   ask({
     title: t('revokeFrom', { role }),
     action: t('revoke'),
     isDangerous: true,
-    body: h('p', { class: 'key' }, description),
+    body: h('p', { class: 'key' }, describePermission(permission)),
     act: async () => {
       await auth.revokePermission(role, permission);
       await ondone();
@@ -151,17 +160,25 @@ export function askToRevoke(role, permission, description, ondone) {
   });
 }
 
-/** @param {string} name of a user or role @param {(name: string) => Promise<unknown>} remove @param {Done} ondone */
-export function askToDelete(name, remove, ondone) {
-  ask({
-    title: t('deleteTitle'),
-    action: t('delete'),
-    isDangerous: true,
-    body: [h('p', { class: 'key' }, named(name)), nameToType(name)],
-    act: async (data) => {
-      checkName(data, name);
-      await remove(name);
-      await ondone();
-    },
-  });
+/** @param {string} name @param {Done} ondone */
+export const askToDeleteUser = (name, ondone) => askToDestroy({
+  subject: name, survey: () => surveyByListing(async () => [], () => t('deleteUserMeans'), () => auth.deleteUser(name)), ondone,
+});
+
+/** @param {string} role @param {Done} ondone */
+export function askToDeleteRole(role, ondone) {
+  const listHolders = async () =>
+    (await readEach(await auth.listUsers(), auth.getUser)).filter(({ roles }) => roles.includes(role)).map(({ name }) => name);
+  askToDestroy({ subject: role, survey: () => surveyByListing(listHolders, describeHolders, () => auth.deleteRole(role)), ondone });
+}
+
+/** @param {Permission} permission */
+export const describePermission = (permission) => `${t(`access_${permission.type}`)}: ${describeKeys(permission)}`;
+
+/** @param {Permission} permission @returns {string} */
+function describeKeys(permission) {
+  const { from, end } = auth.rangeOf(permission);
+  const extent = !permission.rangeEnd ? 'key' : isAllKeys({ from, end }) ? 'all'
+    : end === prefixEnd(from) ? 'prefix' : end === noEnd ? 'from' : 'range';
+  return t(`keysOf_${extent}`, { key: formatKey(from), end: formatKey(end) });
 }

@@ -1,19 +1,19 @@
 // A form field for a value, typed as text, hex or base64.
-import { guardJson } from '../../parts/json-guard.js';
-import { explain, field, fill, h, select, t } from '../ui.js';
+import { guardJson } from '../parts/json-guard.js';
+import { explain, field, fill, h, select, t } from '../parts/ui.js';
 import { asText, decode, encode, encodings, isEditableAsText } from './value-text.js';
 
-/** @import { Bytes } from '../../api/v3/bytes.js' */
+/** @import { Bytes } from '../api/bytes.js' */
 
 export class ValueField {
-  /** @param {Bytes} oldValue */
-  constructor(oldValue) {
+  /** @param {Bytes} oldValue gives the line ends, and whether JSON is expected */
+  constructor(oldValue, label = t('value')) {
     this.oldValue = oldValue;
     this.encoding = isEditableAsText(oldValue) ? 'text' : 'hex';
-    this.input = h('textarea', { class: 'editor', 'aria-label': t('value'), spellcheck: 'false', value: encode(oldValue, this.encoding) });
+    this.input = h('textarea', { class: 'editor', 'aria-label': label, spellcheck: 'false', value: encode(oldValue, this.encoding) });
     this.json = guardJson(this.input, asText(oldValue), () => this.encoding === 'text');
     const problem = h('p', { class: 'problem', role: 'alert' });
-    const choice = select('encoding', encodings, this.encoding);
+    const choice = this.choice = select('encoding', encodings, this.encoding);
     choice.addEventListener('change', () => {
       try {
         this.#convert(choice.value);
@@ -27,13 +27,19 @@ export class ValueField {
   }
 
   get isChanged() {
-    return this.input.value !== encode(this.oldValue, this.encoding);
+    return this.input.value !== encode(this.oldValue, this.encoding) || (this.encoding === 'text' && !isEditableAsText(this.oldValue));
   }
 
   /** Throws if the content is invalid. @returns {Bytes} */
   read() {
     this.json.check();
     return decode(this.input.value, this.encoding, this.oldValue);
+  }
+
+  /** @param {Bytes} value */
+  set(value) {
+    this.encoding = this.choice.value = isEditableAsText(value) ? 'text' : 'hex';
+    this.input.value = encode(value, this.encoding);
   }
 
   /** @param {string} text */

@@ -45,6 +45,13 @@ export const formatKey = (key) => key
 /** Reverses `formatKey`. @param {string} text @returns {Bytes} */
 export const parseKey = (text) => encodeUtf8(text).replace(/\\x([0-9a-fA-F]{2})/g, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
 
+/** Returns whether a key contains a text, in any case. @param {string} text as the user has typed it */
+export function findsIn(text) {
+  const fold = (/** @type {Bytes} */ bytes) => formatKey(bytes).toLowerCase();
+  const [part, folded] = [parseKey(text.trim()), fold(parseKey(text.trim()))];
+  return (/** @type {Bytes} */ key) => key.includes(part) || (isAscii(key) ? key.toLowerCase() : fold(key)).includes(folded);
+}
+
 /** Returns the first key after all keys with a prefix. @param {Bytes} prefix */
 export function prefixEnd(prefix) {
   for (let index = prefix.length - 1; index >= 0; index--) {

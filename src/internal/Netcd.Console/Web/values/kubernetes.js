@@ -1,8 +1,8 @@
 // Recognizes the objects that a Kubernetes API server stores. The member decodes them, as netcdctl does.
-import { request } from '../../api/client.js';
-import { decodeUtf8, toArray } from '../../api/v3/bytes.js';
+import { request } from '../api/client.js';
+import { decodeUtf8, toArray } from '../api/bytes.js';
 
-/** @import { Bytes } from '../../api/v3/bytes.js' */
+/** @import { Bytes } from '../api/bytes.js' */
 /** @typedef {{ apiVersion: string, kind: string, name: string }} KubernetesObject The name starts with the namespace, if any. */
 
 const magic = 'k8s\0';

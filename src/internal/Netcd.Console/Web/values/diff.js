@@ -1,11 +1,11 @@
 // Shows two values side by side.
-import { align } from '../../keys/merge.js';
-import { hasWindowsLineEnds } from '../../keys/value-forms.js';
-import { explain, fill, h, hint, readable, t } from '../ui.js';
+import { align } from '../keys/merge.js';
+import { hasWindowsLineEnds } from '../keys/value-forms.js';
+import { explain, fill, h, hint, readable, t } from '../parts/ui.js';
 import { compareObjects, isEncrypted, isObject } from './kubernetes.js';
 import { toLines } from './value-text.js';
 
-/** @import { Bytes } from '../../api/v3/bytes.js' */
+/** @import { Bytes } from '../api/bytes.js' */
 
 const contextLines = 3;
 const rowsMax = 2000;

@@ -1,10 +1,10 @@
 // Turns values, which may be binary, into text and back.
-import { decodeUtf8, encodeUtf8, toArray } from '../../api/v3/bytes.js';
-import { fromEditor, hexDump, indent, isJson, toEditor } from '../../keys/value-forms.js';
-import { bytes, t } from '../ui.js';
+import { decodeUtf8, encodeUtf8, toArray } from '../api/bytes.js';
+import { fromEditor, hexDump, indent, isJson, toEditor } from '../keys/value-forms.js';
+import { bytes, t } from '../parts/ui.js';
 import { identify, isCbor, isEncrypted } from './kubernetes.js';
 
-/** @import { Bytes } from '../../api/v3/bytes.js' */
+/** @import { Bytes } from '../api/bytes.js' */
 
 const summaryLengthMax = 120;
 

@@ -1,15 +1,13 @@
 #!/usr/bin/env python3
 """Regenerates the table of Kubernetes' field numbers and names from Debian's packages of its Go types.
 
-    eng/kubernetes-types.py [SUITE]      default: forky, which is testing
-
 Rows that the release has dropped stay, because older clusters still store those fields. The packages stay in artifacts/kubernetes-types.
 """
 
+import argparse
 import re
 import shutil
 import subprocess
-import sys
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -120,7 +118,13 @@ def read_table() -> Table:
 
 
 def main() -> None:
-    version = download(sys.argv[1] if len(sys.argv) > 1 else "forky")
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("suite", nargs="?", default="forky", help="default: forky, which is testing")
+    parser.add_argument("--download-only", action="store_true", help="for the samples in the packages")
+    arguments = parser.parse_args()
+    version = download(arguments.suite)
+    if arguments.download_only:
+        return
     types, table = GoTypes(), read_table()
     types.add_kinds()
     for name, fields in types.table.items():

@@ -6,6 +6,7 @@ using Netcd.Ctl.Tools.Archive;
 using Netcd.Ctl.Tools.Certificates;
 using Netcd.Ctl.Tools.Diagnosis;
 using Netcd.Ctl.Tools.Migration;
+using Netcd.Ctl.Tools.Past;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.Tools.Subtrees;
 using Netcd.Ctl.Tools.Trial;
@@ -33,7 +34,7 @@ internal static class Program
         V2MemberCommands.Group, V2UserCommands.Group, V2RoleCommands.Group, V2AuthToggleCommands.Group,
         .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command, BenchCommand.Command,
         DiskUsageCommand.Command, MigrateCommand.Command, ArchiveCommands.Group, UndoCommand.Command, V2HealthCommand.EndpointGroup,
-        ScrubCommand.Command, CertCommands.Group, TrialCommands.Group,
+        ScrubCommand.Command, CertCommands.Group, TrialCommands.Group, DiffCommand.Command,
     ];
 
     private static async Task<int> Main(string[] args)

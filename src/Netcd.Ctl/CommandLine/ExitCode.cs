@@ -9,4 +9,7 @@ internal static class ExitCode
     public const int NoSuchTopic = 3;
     public const int ServerError = 4;
     public const int ClusterNotHealthy = 5;
+
+    /// <summary>Of <c>diff --exit-code</c>. No error of that command has it.</summary>
+    public const int Differs = 5;
 }

@@ -69,12 +69,12 @@ internal static class V3HelpPages
     };
 
     /// <summary>Under etcd's names the help is that of <see cref="EtcdVersion"/>, so it omits what a later version added.</summary>
-    private static CommandPath Listed(CommandPath path) => path.Chain[0].Name == "netcdctl" || Release.Minor >= 6 ? path : new(
+    private static CommandPath Listed(CommandPath path) => path.Chain[0].Name == "netcdctl" ? path : new(
     [
         .. path.Chain.Select(command => command with
         {
-            Flags = [.. command.Flags.Where(flag => !flag.IsOfEtcd36 && !flag.IsOfNetcd)],
-            Subcommands = [.. command.Subcommands.Where(subcommand => !subcommand.IsOfEtcd36)],
+            Flags = [.. command.Flags.Where(flag => !flag.IsOfNetcd && (!flag.IsOfEtcd36 || Release.Minor >= 6))],
+            Subcommands = [.. command.Subcommands.Where(subcommand => !subcommand.IsOfEtcd36 || Release.Minor >= 6)],
         }),
     ]);
 

@@ -105,6 +105,13 @@ public sealed class EncodedValue
         var tree = new JsonObject { ["apiVersion"] = ApiVersion, ["kind"] = Kind };
         var decoder = new ProtobufDecoder();
         decoder.Fill(tree, ProtobufType, raw.Encoded, depth: 1);
+        StableVersion.Apply(tree, ProtobufType);
+        var claims = Kind == "StatefulSet" ? (tree["spec"] as JsonObject)?["volumeClaimTemplates"] as JsonArray : null;
+        foreach (var claim in claims?.OfType<JsonObject>() ?? []) // The API server adds their type, which protobuf lacks, when it reads.
+        {
+            (claim["apiVersion"], claim["kind"]) = ("v1", "PersistentVolumeClaim");
+        }
+
         return new KubernetesObject(tree, decoder.UnknownFields);
     }
 

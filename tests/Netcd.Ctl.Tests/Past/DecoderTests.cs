@@ -68,6 +68,22 @@ public sealed class DecoderTests
         [Encoding.UTF8.GetBytes($"{Head}{json}}}"), TestObjects.Cbor($"{Head}{json}}}")],
         value => Assert.EndsWith($"\nspec:{yaml}\n", Show(value), StringComparison.Ordinal));
 
+    [Theory]
+    [InlineData("v1beta2", "v1", "v1")]
+    [InlineData("v1beta2", "v1beta2", "v1beta2")]
+    [InlineData("v1beta1", "v1", "v1beta1")] // It has other fields.
+    public void A_beta_version_appears_as_the_equal_stable_one_that_a_client_has_used(string stored, string used, string shown) =>
+        Assert.StartsWith(
+            $"apiVersion: resource.k8s.io/{shown}\n",
+            Show(Fields((1, Fields((17, Fields((3, $"resource.k8s.io/{used}"))))))
+                .Encode(isJson: false, $"resource.k8s.io/{stored}", "ResourceClaim")),
+            StringComparison.Ordinal);
+
+    [Fact]
+    public void The_claim_templates_of_a_stateful_set_have_their_type() => Assert.EndsWith(
+        "  volumeClaimTemplates:\n  - apiVersion: v1\n    kind: PersistentVolumeClaim\n",
+        Show(Fields((2, Fields((4, Fields())))).Encode("statefulsets", isJson: false)), StringComparison.Ordinal);
+
     [Fact]
     public void A_resource_definition_appears_in_the_version_that_is_served() => Assert.EndsWith(
         """

@@ -194,7 +194,7 @@ public sealed class UndoSourceTests : IDisposable
             var files = new MemoryFileSystem();
             files.WriteAll("/saved.db", await File.ReadAllBytesAsync(_cluster.SnapshotFile));
             using var source = new SnapshotSource("/saved.db", skipsHashCheck: false, files);
-            source.Open();
+            source.Open(hashesBesideRead: false);
             await source.MoveToAsync(UndoPoint.Of(source.LastRevision));
             var readBytes = 0L;
             files.OnRead = (_, _, bytes) => readBytes += bytes;

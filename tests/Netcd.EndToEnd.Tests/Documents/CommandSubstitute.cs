@@ -40,6 +40,7 @@ internal sealed partial record CommandSubstitute(string Command, string Replacem
             "It fills 2.5 GB of memory."),
         new("bench/figures.py", "check_program bench/figures.py", "It measures for an hour."),
         new("bench/serial_time.py", "check_program bench/serial_time.py", "It measures for minutes."),
+        new("bench/read_past.py", "check_program bench/read_past.py", "It writes several GB."),
         new("bench/undo_namespace.py", "check_program bench/undo_namespace.py", "It writes several GB."),
         new("bench/patroni_demotions.py", "check_program bench/patroni_demotions.py", "It measures for half an hour."),
         new("bench/kubernetes.sh", "check_script bench/kubernetes.sh", "It downloads Kubernetes and measures for minutes."),

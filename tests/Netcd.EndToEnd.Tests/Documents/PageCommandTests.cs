@@ -77,6 +77,7 @@ public sealed class PageCommandTests
     [Theory]
     [InlineData("docs/kubernetes.md", "proof.py", "backup.py")]
     [InlineData("docs/undo.md", "undo.py", "mistakes.py")]
+    [InlineData("docs/past.md", "past.py")]
     [InlineData("docs/trial.md", "trial.py")]
     [InlineData("docs/backup-agent.md", "agent.py")]
     [InlineData("docs/helm.md", "chart.py", "adoption.py")]

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Past;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.Tools.Undo;
 using Netcd.Server.Backup;
@@ -54,6 +55,9 @@ internal static class ArchiveCommands
                     UndoFlags.SkipHashCheck,
                     ApiChoice.Flag,
                     new(FlagKind.Text, "namespace", "list the objects of this Kubernetes namespace, by kind and name"),
+                    PastFlags.Only,
+                    new(FlagKind.Switch, "diff", "show each change as a diff"),
+                    PastFlags.ShowSecrets,
                     new(FlagKind.Text, "since", "the start: a time such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
                     new(FlagKind.Text, "until", "the end, in the same form"),
                 ],

@@ -69,10 +69,8 @@ internal static class EditCommand
             return ExitCode.Success;
         }
 
-        foreach (var line in LineDiff.Between(before ?? "", edited).Select(SingleLine.Escape))
-        {
-            call.Console.Output.WriteLine(call.Console.Colorize(line, line[0] == '+' ? TerminalColor.Good : TerminalColor.Bad));
-        }
+        var changed = UnifiedDiff.Between(before, edited).Where(static line => line[0] is '+' or '-');
+        UnifiedDiff.Print(call.Console, changed.Select(static line => line.Insert(1, " ")), indent: "");
 
         await call.Console.Output.FlushAsync();
         if (await save(edited) is { } error)

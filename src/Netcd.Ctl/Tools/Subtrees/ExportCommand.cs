@@ -2,6 +2,7 @@ using System.Text;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Past;
 using Netcd.Ctl.V2.Keys;
 
 namespace Netcd.Ctl.Tools.Subtrees;
@@ -11,21 +12,52 @@ internal static class ExportCommand
 {
     public static async Task<int> RunAsync(Invocation call)
     {
-        var file = call.Arguments.Count < 2 ? "-" : call.Arguments[1];
-        if (file == "-")
+        if (FileOf(call) == "-")
         {
             call.Console.Progress.YieldToData();
         }
 
-        var isV3 = await ApiChoice.ChooseAsync(call) == EtcdApi.V3;
-        var (top, entries, exitCode) = await (isV3 ? ReadV3Async(call) : ReadV2Async(call));
-        var text = SubtreeFile.IsYaml(file) || call.Flags.Switch("yaml")
+        return await (PastExport.Flags.AreGiven(call) ? PastExport.RunAsync(call)
+            : await ApiChoice.ChooseAsync(call) == EtcdApi.V3 ? ExportV3Async(call)
+            : ExportV2Async(call));
+    }
+
+    /// <summary>Leaves out the keys whose bytes a file for the v2 API cannot hold, and returns the exit code.</summary>
+    public static async Task<int> WriteV2Async(
+        Invocation call, string top, IReadOnlyList<SubtreeEntry> entries, Func<SubtreeEntry, string> keyOf)
+    {
+        if (entries.Count == 0)
+        {
+            throw new CommandException(ExitCode.ServerError, $"There is no key {top}.");
+        }
+
+        var isUnreadable = entries.ToLookup(static entry => entry.IsUnreadable);
+        foreach (var entry in isUnreadable[true])
+        {
+            call.Console.Errors.WriteLine($"Not exported: {InvalidUtf8.Show(keyOf(entry))}: {InvalidUtf8.Reason}.");
+        }
+
+        await WriteAsync(call, top, [.. isUnreadable[false]]);
+        return isUnreadable.Contains(true) ? ExitCode.ServerError : ExitCode.Success;
+    }
+
+    public static Task WriteAsync(Invocation call, string top, IReadOnlyList<SubtreeEntry> entries) => WriteAsync(
+        call,
+        SubtreeFile.IsYaml(FileOf(call)) || call.Flags.Switch("yaml")
             ? SubtreeYaml.Write(entries)
-            : SubtreeJson.Write(entries, isIndented: file != "-" || !call.WantsJson);
+            : SubtreeJson.Write(entries, isIndented: FileOf(call) != "-" || !call.WantsJson),
+        Pluralizer.Of(entries.Count, $"key of {top} is", $"keys of {top} are"));
+
+    /// <param name="call">Names the file.</param>
+    /// <param name="text">The content.</param>
+    /// <param name="summary">The start of the sentence that confirms it, such as "2 keys of /app are".</param>
+    public static async Task WriteAsync(Invocation call, string text, string summary)
+    {
+        var file = FileOf(call);
         if (file == "-")
         {
             call.Console.Output.Write(text);
-            return exitCode;
+            return;
         }
 
         try
@@ -40,36 +72,28 @@ internal static class ExportCommand
             throw new CommandException(ExitCode.BadArguments, $"{file} can't be written: {reason}");
         }
 
-        call.Console.Errors.WriteLine($"{Pluralizer.Of(entries.Count, $"key of {top} is", $"keys of {top} are")} in {file}.");
-        return exitCode;
+        call.Console.Errors.WriteLine($"{summary} in {file}.");
     }
 
-    private static async Task<(string Top, IReadOnlyList<SubtreeEntry> Entries, int ExitCode)> ReadV2Async(Invocation call)
+    private static string FileOf(Invocation call) => call.Arguments.Count < 2 ? "-" : call.Arguments[1];
+
+    private static async Task<int> ExportV2Async(Invocation call)
     {
         var top = V2KeyInvocation.KeyOf(call);
         using var cluster = await V2Session.OpenAsync(call);
         using var subtree = Subtree.In(cluster, top);
-        var entries = await subtree.ReadAsync(call, cluster.TimeoutToken);
-        var exitCode = entries.Count > 0
-            ? ExitCode.Success
-            : throw new CommandException(ExitCode.ServerError, $"There is no key {top}.");
-        foreach (var entry in entries.Where(entry => entry.IsUnreadable))
-        {
-            call.Console.Errors.WriteLine($"Not exported: {InvalidUtf8.Show(subtree.KeyOf(entry))}: {InvalidUtf8.Reason}.");
-            exitCode = ExitCode.ServerError;
-        }
-
-        return (top, [.. entries.Where(entry => !entry.IsUnreadable)], exitCode);
+        return await WriteV2Async(call, top, await subtree.ReadAsync(call, cluster.TimeoutToken), subtree.KeyOf);
     }
 
-    private static async Task<(string Top, IReadOnlyList<SubtreeEntry> Entries, int ExitCode)> ReadV3Async(Invocation call)
+    private static async Task<int> ExportV3Async(Invocation call)
     {
         var directory = call.Argument(index: 0, "key required");
         using var client = V3Clients.Open(call);
         var subtree = new V3Subtree(client, directory, call.Console.Progress);
         await SkippedV3Keys.NoteAsync(call, client, subtree.Prefix);
-        return await subtree.ReadAsync() is { Count: > 0 } entries
-            ? (subtree.Name, entries, ExitCode.Success)
-            : throw new CommandException(ExitCode.ServerError, $"There is no key in {subtree.Name}.");
+        await (await subtree.ReadAsync() is { Count: > 0 } entries
+            ? WriteAsync(call, subtree.Name, entries)
+            : throw new CommandException(ExitCode.ServerError, $"There is no key in {subtree.Name}."));
+        return ExitCode.Success;
     }
 }

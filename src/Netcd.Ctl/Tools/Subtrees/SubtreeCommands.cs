@@ -1,5 +1,6 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Tools.Past;
 
 namespace Netcd.Ctl.Tools.Subtrees;
 
@@ -16,7 +17,11 @@ internal static class SubtreeCommands
             Arguments = "<key> [file]",
             Description = HiddenKeysNote,
             IsEtcdctlCommand = false,
-            Flags = [ApiChoice.Flag, new(FlagKind.Switch, "yaml, y", "write YAML and not JSON, as for a file whose name ends in .yaml")],
+            Flags =
+            [
+                ApiChoice.Flag, new(FlagKind.Switch, "yaml, y", "write YAML and not JSON, as for a file whose name ends in .yaml"),
+                .. PastExport.Flags,
+            ],
             Activity = "exporting",
             Run = ExportCommand.RunAsync,
         },

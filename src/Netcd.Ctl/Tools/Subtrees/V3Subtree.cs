@@ -22,10 +22,10 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory, Progress
 
     private readonly Dictionary<long, long> _leasesByTtl = [];
 
-    public string Prefix { get; } = directory.Length == 0 || directory.EndsWith('/') ? directory : $"{directory}/";
+    public string Prefix { get; } = PrefixOf(directory);
 
     /// <summary>The prefix, for messages.</summary>
-    public string Name => Prefix.Length == 0 ? "v3" : $"the v3 prefix {SingleLine.Escape(Prefix)}";
+    public string Name => NameOf(Prefix);
 
     /// <summary>The header of the last <see cref="ReadAsync"/>.</summary>
     public ResponseHeader Header { get; private set; } = new();
@@ -34,6 +34,10 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory, Progress
     public LeaseRenewer? Renewer { get; init; }
 
     private V3KeyRange Range => V3KeyRange.Prefix(BytesOf(Prefix));
+
+    public static string PrefixOf(string directory) => directory.Length == 0 || directory.EndsWith('/') ? directory : $"{directory}/";
+
+    public static string NameOf(string prefix) => prefix.Length == 0 ? "v3" : $"the v3 prefix {SingleLine.Escape(prefix)}";
 
     /// <summary>Computes the changes. v3 has no directories, so their order does not matter.</summary>
     public static IReadOnlyList<SubtreeChange> Diff(IReadOnlyList<SubtreeEntry> existing, IReadOnlyList<SubtreeEntry> wanted, bool prune)

@@ -4,6 +4,7 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
+using Netcd.Ctl.Tools.Past;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.Tools.Undo.Keys;
 using Netcd.Ctl.Tools.Undo.Kubernetes;
@@ -23,27 +24,24 @@ internal sealed class ChangesCommand
     private readonly KeySelection _keys;
     private readonly RegistryKeys? _registry;
 
-    private ChangesCommand(Invocation call)
-    {
-        _call = call;
-        if (NamespaceFlags.NamespaceOf(call) is not { } space)
-        {
-            _prefix = ArgumentBytes.Encode(call.Argument(index: 0, "a key or a prefix is required"));
-            _keys = KeySelection.Of(V3KeyRange.Prefix(_prefix));
-            return;
-        }
+    private ChangesCommand(Invocation call, byte[] prefix, PastKeys keys) =>
+        (_call, _prefix, _keys, _registry) = (call, prefix, keys.Selection, keys.Registry);
 
-        _registry = UndoFlags.IsV2(call)
-            ? throw ArchiveFlags.Error("--namespace cannot be combined with --api v2")
-            : RegistryKeys.Of(ArgumentBytes.Encode(call.Arguments is [var typed, ..] ? typed : "/registry/"));
-        _prefix = ArgumentBytes.Encode(_registry.Prefix);
-        _keys = _registry.Select(key => key == space || (key.Namespace == space.Name && !key.IsEphemeral));
-    }
+    private bool ShowsDiffs => _call.Flags.Switch("diff");
 
     public static async Task<int> RunAsync(Invocation call)
     {
         call = await UndoFlags.ChooseApiAsync(call, CommandSubject.BackupKeys);
-        var command = new ChangesCommand(call);
+        var hasNamespace = NamespaceFlags.NamespaceOf(call) is not null;
+        if (hasNamespace && UndoFlags.IsV2(call))
+        {
+            throw ArchiveFlags.Error("--namespace cannot be combined with --api v2");
+        }
+
+        var prefix = ArgumentBytes.Encode(
+            hasNamespace && call.Arguments is [] ? "/registry/" : call.Argument(index: 0, "a key or a prefix is required"));
+        var keys = await PastKeys.OfAsync(call, V3KeyRange.Prefix(prefix), source: null);
+        var command = new ChangesCommand(call, keys.Registry is { } registry ? ArgumentBytes.Encode(registry.Prefix) : prefix, keys);
         UndoFlags.RequireSourceOfApi(call);
         return await (UndoSource.NamesBackup(call) ? command.ListBackupAsync() : command.ListRevisionsAsync());
     }
@@ -64,8 +62,7 @@ internal sealed class ChangesCommand
                 await source.MoveToAsync(source.Oldest);
                 await source.ReadLaterAsync(_keys, change =>
                 {
-                    var point = UndoPoint.Of(change.Pair.ModRevision);
-                    Print(point, user: "", ArgumentBytes.Decode(change.Pair.Key.Span), change.IsDeletion, ObjectChangeOf(change));
+                    Print(UndoPoint.Of(change.Pair.ModRevision), user: "", Describe(change));
                     return true;
                 });
                 return ExitCode.Success;
@@ -97,9 +94,9 @@ internal sealed class ChangesCommand
                 {
                     var start = until with { Time = (since ?? DateTimeOffset.UnixEpoch).AddMilliseconds(-1) };
                     using var replay = session.Replay(span, start, ArchiveSession.ScratchFolder);
-                    foreach (var (key, isDeletion, ofObject) in isV2 ? ReadV2(replay, _prefix, until) : ReadV3(replay, until))
+                    foreach (var change in isV2 ? ReadV2(replay, until) : ReadV3(replay, until))
                     {
-                        Print(UndoPoint.Of(replay.Point), replay.User, key, isDeletion, ofObject);
+                        Print(UndoPoint.Of(replay.Point), replay.User, change);
                     }
                 }
 
@@ -113,17 +110,21 @@ internal sealed class ChangesCommand
         });
     }
 
-    private IEnumerable<(string Key, bool IsDeletion, ObjectChange? OfObject)> ReadV3(ArchiveReplay replay, PointInTime until) =>
-        ReplayedChange.Read(replay, _keys, replay.Point.Revision, until).Select(change => (
-            ArgumentBytes.Decode(change.Record.Key), change.Record.IsTombstone,
-            _registry is null ? null : ObjectChangeOf(change.ReadValues())));
+    private IEnumerable<ListedChange> ReadV3(ArchiveReplay replay, PointInTime until) =>
+        ReplayedChange.Read(replay, _keys, replay.Point.Revision, until).Select(change => _registry is not null || ShowsDiffs
+            ? Describe(change.ReadValues())
+            : new(ArgumentBytes.Decode(change.Record.Key), change.Record.IsTombstone));
 
-    private ObjectChange? ObjectChangeOf(PastChange change) => _registry is null ? null : ObjectChange.Of(_registry, change);
-
-    private static IEnumerable<(string Key, bool IsDeletion, ObjectChange? OfObject)> ReadV2(
-        ArchiveReplay replay, byte[] directory, PointInTime until)
+    private ListedChange Describe(PastChange change) => new(ArgumentBytes.Decode(change.Pair.Key.Span), change.IsDeletion)
     {
-        var path = V2Undo.PathOf(directory);
+        OfObject = _registry is null ? null : ObjectChange.Of(_registry, change),
+        Diff = !ShowsDiffs ? null
+            : new ValueDiff(_call, change.Previous?.Value.Memory, (change.IsDeletion ? null : change.Pair)?.Value.Memory),
+    };
+
+    private IEnumerable<ListedChange> ReadV2(ArchiveReplay replay, PointInTime until)
+    {
+        var path = V2Undo.PathOf(_prefix);
         for (var before = replay.V2Store.Peek(path); replay.MoveNext(until); before = replay.V2Store.Peek(path))
         {
             var pending = new Stack<(StoreNode? Old, StoreNode? New)>([(before, replay.V2Store.Peek(path))]);
@@ -137,7 +138,10 @@ internal sealed class ChangesCommand
 
                 if (old?.ModifiedIndex != now?.ModifiedIndex)
                 {
-                    yield return (ArgumentBytes.Decode(node.Path.Span[KeySpaces.Client.Span.Length..]), now is null, null);
+                    yield return new(ArgumentBytes.Decode(node.Path.Span[KeySpaces.Client.Span.Length..]), IsDeletion: now is null)
+                    {
+                        Diff = ShowsDiffs ? new ValueDiff(_call, old?.Value?.AsMemory(), now?.Value?.AsMemory()) : null,
+                    };
                 }
 
                 var removed = (old?.Children ?? []).Where(child => now?.Child(child.Path.Name) is null);
@@ -147,9 +151,10 @@ internal sealed class ChangesCommand
         }
     }
 
-    private void Print(UndoPoint point, string user, string key, bool isDeletion, ObjectChange? ofObject)
+    private void Print(UndoPoint point, string user, ListedChange change)
     {
-        var type = isDeletion ? "DELETE" : "PUT";
+        var (key, ofObject) = (change.Key, change.OfObject);
+        var type = change.IsDeletion ? "DELETE" : "PUT";
         var position = point.Archived is not { } archived ? $"revision {point.Revision}"
             : $"{archived.TimeText}  {(UndoFlags.IsV2(_call) ? $"v2 index {archived.V2Index}" : $"revision {archived.Revision}")}";
         var line = $"{position}  {ofObject?.Type ?? type} {SingleLine.Escape(ofObject?.Key.KindAndName ?? key)}"
@@ -174,6 +179,16 @@ internal sealed class ChangesCommand
                 json.WriteString("kind", RawText.Printable(ofObject.Key.Kind));
                 json.WriteString("name", RawText.Printable(ofObject.Key.Name));
             }
+
+            change.Diff?.Write(json);
         });
+        UnifiedDiff.Print(_call.Console, _call.WantsJson ? [] : change.Diff?.ToLines() ?? [], indent: "  ");
+    }
+
+    private sealed record ListedChange(string Key, bool IsDeletion)
+    {
+        public ObjectChange? OfObject { get; init; }
+
+        public ValueDiff? Diff { get; init; }
     }
 }

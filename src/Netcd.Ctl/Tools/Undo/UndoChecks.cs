@@ -35,14 +35,14 @@ internal static class UndoChecks
         }
     }
 
-    public static async Task ChooseTimelineAsync(ArchiveSession session, NetcdClient cluster, UndoReport report)
+    public static async Task ChooseTimelineAsync(ArchiveSession session, NetcdClient cluster, UndoReport? report)
     {
         try
         {
             session.OwnTimeline = (await cluster.Statistics.GetNetcdInfoAsync())?.BackupHistory;
             if (session.Kept is null && session.Timelines.Count > 1 && session.OwnTimeline is { } own)
             {
-                report.Note($"This cluster writes timeline {own}. For another timeline, give --history.");
+                report?.Note($"This cluster writes timeline {own}. For another timeline, give --history.");
             }
         }
         catch (NetcdException)

@@ -3,6 +3,7 @@ using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Tools.Archive;
+using Netcd.Ctl.Tools.Past;
 using Netcd.Ctl.Tools.Undo.Keys;
 using Netcd.Ctl.Tools.Undo.Kubernetes;
 using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
@@ -31,6 +32,7 @@ internal static class UndoCommand
             .. ArchiveFlags.Source, UndoFlags.Snapshot, UndoFlags.SkipHashCheck, .. ArchiveFlags.PointInTime, ArchiveFlags.Kept,
             ApiChoice.Flag,
             new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
+            PastFlags.ShowSecrets,
             new(FlagKind.Switch, "exact", "the argument is one key, not a prefix"),
             new(FlagKind.Text, "namespace", "put back only the missing objects of this Kubernetes namespace; needs no point in time"),
             new(FlagKind.List, "only", "with --namespace, put back only this object, such as `deployment/web`, and what it owns"),
@@ -106,7 +108,8 @@ internal static class UndoCommand
         }
 
         var registry = new Registry(client, RegistryKeys.Of(prefix));
-        var only = await NamespaceFlags.ResolveOnlyAsync(call, registry, key);
+        var only = await NamespaceFlags.ResolveOnlyAsync(
+            call, key, () => registry.ListAsync(ObjectKey.Definitions, space: "").ToListAsync().AsTask());
         return await UndoSource.RunAsync(
             call, client, ArgumentBytes.Encode(registry.Prefix),
             source => new NamespaceUndo(call, UndoContext.Of(call, registry, source), key, only).RunAsync(pointInTime, options));

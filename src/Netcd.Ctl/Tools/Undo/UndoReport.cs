@@ -1,5 +1,6 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Past;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.Tools.Undo.Sources;
 
@@ -61,11 +62,22 @@ internal sealed class UndoReport(Invocation call)
         (Changes, _conflicts) = isConflict ? (Changes, _conflicts + 1) : (Changes + 1, _conflicts);
         var (sign, action) = isConflict ? ('!', "conflict")
             : present is null ? ('+', "create") : wanted is null ? ('-', "delete") : ('~', "update");
-        var detail = isConflict ? ": changed meanwhile, and left alone"
-            : !IsDryRun ? "" // Values may be secrets, and the output of a real run ends up in logs.
-            : sign == '~' && present.AsSpan().SequenceEqual(wanted) ? ": its TTL or lease"
-            : $": {string.Join(" -> ", new[] { present, wanted }.OfType<byte[]>().Select(Shorten))}";
+        if (isConflict || !IsDryRun || call.WantsJson) // Values may be secrets, and the output of a real run ends up in logs.
+        {
+            Print(sign, action, key, isConflict ? ": changed meanwhile, and left alone" : "");
+            return;
+        }
+
+        var values = new[] { present, wanted }.OfType<byte[]>().ToList();
+        var diff = new ValueDiff(call, present?.AsMemory(), wanted?.AsMemory());
+        var needsDiff = sign == '~'
+            && (diff.IsObject || values.Exists(static one => one.Length > ValueCharsMax || one.Contains((byte)'\n')));
+        var detail = sign == '~' && present.AsSpan().SequenceEqual(wanted) ? ": its TTL or lease"
+            : needsDiff && diff.IsEmpty ? ": its managedFields or its encoding"
+            : needsDiff || diff.IsObject ? ""
+            : $": {string.Join(" -> ", values.Select(Shorten))}";
         Print(sign, action, key, detail);
+        UnifiedDiff.Print(call.Console, needsDiff ? diff.ToLines() : [], indent: "  ");
     }
 
     /// <summary>Reports a key whose request the cluster has refused for its size.</summary>

@@ -1,4 +1,5 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Tools.Past;
 
 namespace Netcd.Ctl.V2.Keys;
 
@@ -44,7 +45,8 @@ internal static class V2KeyCommands
         {
             Arguments = "<key>",
             Flags = [Sort, Quorum],
-            Run = V2KeyReadCommands.GetAsync,
+            ExtraFlags = [.. PastFlags.OfBackup.Select(static flag => flag with { SkipsCompletion = true })],
+            Run = static call => PastFlags.OfBackup.AreGiven(call) ? PastV2Keys.GetAsync(call) : V2KeyReadCommands.GetAsync(call),
         },
         new("ls", "retrieve a directory")
         {

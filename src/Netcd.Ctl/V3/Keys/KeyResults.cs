@@ -119,7 +119,7 @@ internal static class KeyResults
 
     public static string TypeOf(Event change) => change.Type == Event.Types.EventType.Put ? "PUT" : "DELETE";
 
-    private static void PrintSimple(V3Output output, IEnumerable<KeyValue?> keys, bool valuesOnly)
+    public static void PrintSimple(V3Output output, IEnumerable<KeyValue?> keys, bool valuesOnly)
     {
         foreach (var key in keys.OfType<KeyValue>())
         {

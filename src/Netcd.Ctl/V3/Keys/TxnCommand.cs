@@ -56,7 +56,7 @@ internal static partial class TxnCommand
         }
 
         var path = CommandPath.Resolve(Requests, words, ParsedFlags.NoAliases);
-        var flags = new ParsedFlags(path.Command.Flags);
+        var flags = new ParsedFlags([.. path.Command.Flags.Where(static flag => !flag.IsOfNetcd)]);
         return path.IsRoot || PosixFlagParser.Parse(words, flags) is not null
             ? throw Invalid($"invalid txn request: {line}")
             : path.Command.Name switch

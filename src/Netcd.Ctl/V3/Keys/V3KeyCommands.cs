@@ -4,6 +4,7 @@ using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Tools.Past;
 using Netcd.Ctl.V3.Printing;
 
 namespace Netcd.Ctl.V3.Keys;
@@ -40,6 +41,7 @@ internal static class V3KeyCommands
             new(FlagKind.Number, "min-mod-rev", "Minimum modification revision") { IsOfEtcd36 = true },
             new(FlagKind.Number, "max-mod-rev", "Maximum modification revision") { IsOfEtcd36 = true },
             new(FlagKind.Switch, "stream", "Use the RangeStream RPC") { IsOfEtcd36 = true, SkipsCompletion = true },
+            .. PastGet.Flags,
         ],
         Run = GetAsync,
     };
@@ -167,6 +169,15 @@ internal static class V3KeyCommands
         };
     }
 
+    /// <summary>Describes the result of <c>get</c>.</summary>
+    public static V3Report ReportOf(Invocation call, RangeRequest request, RangeResponse response)
+    {
+        var (format, valuesOnly) = (call.Global.Text("write-out"), call.Flags.Switch("print-value-only"));
+        V3Exit.Require(!request.CountOnly || format == "fields", "--count-only is only for `--write-out=fields`");
+        V3Exit.Require(!valuesOnly || format == "simple", "print-value-only is only for `--write-out=simple`");
+        return KeyResults.Of(response, valuesOnly);
+    }
+
     /// <summary>Reads <see cref="ConsistencyFlag"/>.</summary>
     public static bool IsSerializable(ParsedFlags flags) => flags.Text("consistency") switch
     {
@@ -230,13 +241,9 @@ internal static class V3KeyCommands
     private static Task<int> GetAsync(Invocation call)
     {
         var request = RangeRequestOf(call.Flags);
-        return V3Session.RunAsync(call, waitsForever: false, ReadAsync, response =>
-        {
-            var (format, valuesOnly) = (call.Global.Text("write-out"), call.Flags.Switch("print-value-only"));
-            V3Exit.Require(!request.CountOnly || format == "fields", "--count-only is only for `--write-out=fields`");
-            V3Exit.Require(!valuesOnly || format == "simple", "print-value-only is only for `--write-out=simple`");
-            return KeyResults.Of(response, valuesOnly);
-        });
+        return PastGet.Flags.AreGiven(call)
+            ? PastGet.RunAsync(call, request)
+            : V3Session.RunAsync(call, waitsForever: false, ReadAsync, response => ReportOf(call, request, response));
 
         Task<RangeResponse> ReadAsync(NetcdV3Client client) => call.Flags.Switch("stream")
             ? client.Keys.RangeByStreamAsync(request, CancellationToken.None)

@@ -4,17 +4,20 @@ using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend;
 
 /// <summary>A bbolt file of any program that nothing writes to: a saved snapshot, or the <c>db</c> of a stopped member.</summary>
 public sealed class BoltFile
 {
+    private readonly BoltReader _reader;
+
     /// <param name="file">The file, which the caller keeps open while it reads the buckets.</param>
     /// <exception cref="DataDirectoryException">It is not a bbolt file, or fails netcd's checksums.</exception>
     public BoltFile(IFile file)
     {
-        var reader = new BoltReader(file);
+        var reader = _reader = new BoltReader(file);
         BackendChecksums.Verify(reader);
         Bytes = reader.EndOffset;
         IsFromNetcd = reader.IsFromNetcd;
@@ -33,6 +36,12 @@ public sealed class BoltFile
 
     /// <summary>All buckets in order, exactly as stored.</summary>
     public IReadOnlyList<BucketSource> Buckets { get; }
+
+    /// <inheritdoc cref="BoltReader.FindLastKey"/>
+    public byte[]? FindLastKey(string bucket) => _reader.FindLastKey(bucket);
+
+    /// <inheritdoc cref="BoltReader.ReadSlice"/>
+    public bool ReadSlice(string bucket, byte[] after, long bytes, PairVisitor visit) => _reader.ReadSlice(bucket, after, bytes, visit);
 
     /// <summary>Computes the CRC-32C of all bucket names, keys and values, as <c>etcdutl snapshot status</c> does.</summary>
     public uint Hash()

@@ -22,13 +22,18 @@ public sealed class KubernetesObject
     /// <summary>Empty for the API server's own records, which it does not serve.</summary>
     public string Name => Metadata.TextOf("name");
 
-    /// <summary>Whether another object has made it, and would make it again.</summary>
-    public bool HasController => Metadata?["ownerReferences"] is JsonArray owners
-        && owners.OfType<JsonObject>().Any(static owner => owner["controller"] is JsonValue flag && flag.TryGetValue(out bool on) && on);
+    /// <summary>Whether a controller has made it, and would make it again. Each new namespace gets the last two at once.</summary>
+    public bool IsMadeByCluster =>
+        (Metadata?["ownerReferences"] as JsonArray ?? []).Any(static owner => (owner as JsonObject)?["controller"]?.ToString() == "true")
+        || (Is("v1", "ConfigMap") && Name == "kube-root-ca.crt")
+        || (Is("v1", "ServiceAccount") && Name == "default" && HasOnlyItsName);
 
     internal JsonObject? Metadata => Tree["metadata"] as JsonObject;
 
     internal IReadOnlyList<(JsonObject Parent, string Name)> UnknownFields { get; }
+
+    private bool HasOnlyItsName => Tree.All(static part => part.Key is "apiVersion" or "kind" or "metadata")
+        && (Metadata?["labels"] ?? Metadata?["annotations"]) is null;
 
     /// <summary>Returns what <c>kubectl get -o yaml</c> prints.</summary>
     /// <param name="revision">The key's mod revision, which the API server does not store in the value.</param>

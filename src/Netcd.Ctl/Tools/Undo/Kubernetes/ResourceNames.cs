@@ -45,8 +45,8 @@ internal static class ResourceNames
     ];
 
     /// <summary>Returns the <see cref="ObjectKey.Resource"/> of a kind. An unknown kind is taken as a plural.</summary>
-    /// <exception cref="CommandException">Several resource definitions of the cluster have that name.</exception>
-    public static async Task<string> ResolveAsync(Registry registry, string typed)
+    /// <exception cref="CommandException">Several resource definitions have that name.</exception>
+    public static async Task<string> ResolveAsync(string typed, Func<Task<List<StoredObject>>> listDefinitions)
     {
         var kind = typed.ToLowerInvariant();
         if (Array.Find(BuiltIn, resource => Matches(kind, resource.Group, resource.Names)).Names is [var plural, ..])
@@ -54,8 +54,8 @@ internal static class ResourceNames
             return ObjectKey.ResourceOf(plural);
         }
 
-        var definitions = await registry.ListAsync(ObjectKey.Definitions, space: "").Where(definition => Defines(definition, kind))
-            .Select(static definition => definition.Key.Name).ToListAsync();
+        var definitions = (await listDefinitions()).Where(definition => Defines(definition, kind))
+            .Select(static definition => definition.Key.Name).ToList();
         return definitions.Count > 1 && !definitions.Contains(kind)
             ? throw ArchiveFlags.Error(SingleLine.Escape($"--only {typed} is ambiguous. Give {string.Join(" or ", definitions)}"))
             : ObjectKey.ResourceOf(definitions is [var only] ? only : kind);

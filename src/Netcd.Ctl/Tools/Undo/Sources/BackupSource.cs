@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using KeyRange = Netcd.Mvcc.Requests.KeyRange;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
@@ -10,7 +11,7 @@ using Netcd.Server.Backup.Archive;
 namespace Netcd.Ctl.Tools.Undo.Sources;
 
 /// <summary>A continuous backup. Each point in time takes a replay from the base before it, and a period begins at a base.</summary>
-internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client) : UndoSource
+internal sealed class BackupSource(ArchiveSession session, NetcdV3Client? client) : UndoSource
 {
     private const int PageKeys = 1000;
 
@@ -27,10 +28,14 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client)
 
     private ArchiveReplay Replay => _replay ?? throw new InvalidOperationException("The backup is at no point in time.");
 
-    public override async Task OpenAsync(UndoReport report)
+    public override async Task OpenAsync(UndoReport? report)
     {
-        using var guest = V3Clients.OpenV2AsGuest(client);
-        await UndoChecks.ChooseTimelineAsync(session, guest, report);
+        if (client is not null)
+        {
+            using var guest = V3Clients.OpenV2AsGuest(client);
+            await UndoChecks.ChooseTimelineAsync(session, guest, report);
+        }
+
         _spans = session.ReadHistory();
         Oldest = UndoPoint.Of(_spans[0].First);
     }
@@ -43,9 +48,12 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client)
         }
     }
 
-    public override Task MoveToAsync(PointInTime pointInTime, long clusterRevision)
+    public override Task MoveToAsync(PointInTime pointInTime, long? clusterRevision)
     {
-        Open(UndoChecks.FindSpan(session, pointInTime, end => clusterRevision > end.Revision), pointInTime);
+        var span = clusterRevision is null
+            ? pointInTime.FindVouchedIn(session.Store, _spans)
+            : UndoChecks.FindSpan(session, pointInTime, end => clusterRevision > end.Revision);
+        Open(span, pointInTime);
         return Task.CompletedTask;
     }
 
@@ -69,7 +77,31 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client)
         return base.MoveToAsync(point);
     }
 
-    public override Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys) => Task.FromResult(Read(Replay.V3Store, keys, Point.Revision));
+    public override Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys) => Task.FromResult(Read(keys));
+
+    /// <summary>The replay goes on, and passes each change. Only a gap in the backup takes a second base, and all values.</summary>
+    public override Task<List<KeyDifference>> CompareWithAsync(KeySelection keys, PointInTime later)
+    {
+        var span = later.FindVouchedIn(session.Store, _spans);
+        if (span.First != Span.First)
+        {
+            var old = Read(keys).ToList();
+            Open(span, later);
+            return Task.FromResult(KeyDifference.Between(old, Read(keys)));
+        }
+
+        var changed = new Dictionary<ByteString, KeyDifference>();
+        foreach (var change in ReplayedChange.Read(Replay, keys, Point.Revision, later).Select(static change => change.ReadValues()))
+        {
+            var before = changed.TryGetValue(change.Pair.Key, out var earlier) ? earlier.Before : change.Previous;
+            changed[change.Pair.Key] = new(change.Pair.Key, before, change.IsDeletion ? null : change.Pair);
+        }
+
+        Point = UndoPoint.Of(Replay.Point);
+        return Task.FromResult(KeyDifference.Between(
+            changed.Values.Select(static one => one.Before).OfType<KeyValue>(),
+            changed.Values.Select(static one => one.After).OfType<KeyValue>()));
+    }
 
     public override long? Count(V3KeyRange range) => (Replay.V3Store.Range(
         new(new KeyRange(range.Key.Memory, range.End.Memory)) { CountOnly = true, Revision = Point.Revision }) as V3Result.Found)?.Count;
@@ -101,6 +133,13 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client)
         base.Dispose();
     }
 
+    private IEnumerable<KeyValue> Read(KeySelection keys)
+    {
+        var (store, revision) = (Replay.V3Store, Point.Revision);
+        return (keys.Names?.Select(static name => V3KeyRange.Of(name)) ?? [keys.Range])
+            .SelectMany(range => Read(store, keys with { Range = range }, revision));
+    }
+
     private static IEnumerable<KeyValue> Read(MvccReader store, KeySelection keys, long revision)
     {
         for (var from = keys.Range.Key.Memory; ;)
@@ -109,7 +148,7 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client)
                 new(new KeyRange(from, keys.Range.End.Memory)) { Limit = PageKeys, Revision = revision });
             foreach (var record in page.Keys.Where(record => keys.Contains(record.Key)))
             {
-                yield return KeyValue.Parser.ParseFrom(record.ReadStored());
+                yield return keys.WithoutValue(record.Header) ?? KeyValue.Parser.ParseFrom(record.ReadStored());
             }
 
             if (!page.HasMore)
@@ -117,7 +156,7 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client client)
                 yield break;
             }
 
-            from = (byte[])[.. page.Keys[^1].Key, 0];
+            from = keys.After(ByteString.CopyFrom(page.Keys[^1].Key)).Memory;
         }
     }
 

@@ -19,6 +19,10 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
     /// <summary>So many values are asked for at once. Even the largest then stay within the limit of a watch.</summary>
     private const int ReadsMax = 8;
 
+    /// <summary>A listing starts with small pages after each jump, since most of such a page is not selected.</summary>
+    private const int PageKeysMin = 16;
+    private const int PageKeysMax = 4096;
+
     private readonly TemporarySnapshot _snapshot = new(console);
     private UndoReport? _report;
     private bool _usesSnapshot;
@@ -28,7 +32,7 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
     public override string OtherSources => Oldest.Revision == 1 ? ""
         : ". Older revisions are compacted. Give --snapshot with a file that was saved earlier, or --backup-url of a continuous backup";
 
-    public override async Task OpenAsync(UndoReport report)
+    public override async Task OpenAsync(UndoReport? report)
     {
         _report = report;
         LastRevision = (await client.Keys.RangeAsync(new() { Key = readable, CountOnly = true })).Header.Revision;
@@ -40,7 +44,7 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
         }
 
         Oldest = UndoPoint.Of(oldest);
-        report.Note($"Note: this reads the cluster's old revisions, {oldest} to {LastRevision}, which a compaction may take at any time; "
+        report?.Note($"Note: this reads the cluster's old revisions, {oldest} to {LastRevision}, which a compaction may take at any time; "
             + "under Kubernetes after five to ten minutes. Save them first with \"netcdctl snapshot save undo.db\". "
             + "Then --snapshot undo.db works after a compaction too.");
     }
@@ -51,10 +55,15 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
     {
         try
         {
+            if (keys.NeedsValue is not null || keys.Names is not null)
+            {
+                return await ReadSomeAsync(keys);
+            }
+
             var pairs = new List<KeyValue>();
             foreach (var range in keys.Filter is null ? [keys.Range] : await FindRangesAsync(keys))
             {
-                await foreach (var page in ReadPagesAsync(range, keysOnly: false))
+                await foreach (var page in ReadPagesAsync(range))
                 {
                     pairs.AddRange(page.Kvs);
                 }
@@ -189,7 +198,7 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
     {
         var ranges = new List<V3KeyRange>();
         var isInRun = false;
-        await foreach (var key in ReadPagesAsync(keys.Range, keysOnly: true).SelectMany(static page => page.Kvs.Select(pair => pair.Key)))
+        await foreach (var key in ListAsync(keys).Select(static pair => pair.Key))
         {
             var isSelected = keys.Contains(key.Span);
             if (isSelected && isInRun)
@@ -207,7 +216,54 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
         return ranges;
     }
 
-    private IAsyncEnumerable<RangeResponse> ReadPagesAsync(V3KeyRange range, bool keysOnly) => client.Keys
-        .RangePagesAsync(new() { Key = range.Key, RangeEnd = range.End, Revision = Point.Revision, KeysOnly = keysOnly })
+    /// <summary>Reads each value that is needed by a request of its own.</summary>
+    private async Task<List<KeyValue>> ReadSomeAsync(KeySelection keys)
+    {
+        var listed = keys.Names?.Select(static name => new KeyValue { Key = name })
+            ?? await ListAsync(keys).Where(pair => keys.Contains(pair.Key.Span)).ToListAsync();
+        var needsValue = listed.ToLookup(pair => keys.Names is not null || keys.NeedsValue?.Invoke(pair) != false);
+        var pairs = needsValue[false].ToList();
+        foreach (var some in needsValue[true].Chunk(ReadsMax))
+        {
+            var responses = some.Select(pair => client.Keys.RangeAsync(new() { Key = pair.Key, Revision = Point.Revision }));
+            pairs.AddRange((await Task.WhenAll(responses)).SelectMany(static response => response.Kvs));
+        }
+
+        return [.. pairs.OrderBy(static pair => pair.Key, KeySelection.KeyOrder)];
+    }
+
+    /// <summary>Lists the range without values. It jumps over keys that cannot be selected, always from one that is not.</summary>
+    private async IAsyncEnumerable<KeyValue> ListAsync(KeySelection keys)
+    {
+        using var step = console.Progress.Begin("listing the keys", ProgressUnit.Keys, total: null);
+        var request = new RangeRequest
+        {
+            Key = keys.Range.Key,
+            RangeEnd = keys.Range.End,
+            Revision = Point.Revision,
+            KeysOnly = true,
+            Limit = PageKeysMin,
+        };
+        while (true)
+        {
+            var page = await client.Keys.RangeAsync(request);
+            step.Add(page.Kvs.Count);
+            foreach (var pair in page.Kvs)
+            {
+                yield return pair;
+            }
+
+            if (!page.More || page.Kvs is not [.., var last])
+            {
+                yield break;
+            }
+
+            request.Key = keys.After(last.Key);
+            request.Limit = request.Key.Span.StartsWith(last.Key.Span) ? Math.Min(4 * request.Limit, PageKeysMax) : PageKeysMin;
+        }
+    }
+
+    private IAsyncEnumerable<RangeResponse> ReadPagesAsync(V3KeyRange range) => client.Keys
+        .RangePagesAsync(new() { Key = range.Key, RangeEnd = range.End, Revision = Point.Revision })
         .ShowProgress(console.Progress, "reading the old keys");
 }

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text;
 using Google.Protobuf;
 using Netcd.Client.V3;
@@ -12,6 +13,7 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Records;
 using Netcd.Server.Backup;
+using Netcd.Server.Backup.Archive;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Ctl.Tools.Undo.Sources;
@@ -22,7 +24,10 @@ namespace Netcd.Ctl.Tools.Undo.Sources;
 /// <param name="files">The file system.</param>
 internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSystem files) : UndoSource
 {
+    private const int SliceBytes = 16 * 1024 * 1024;
+
     private readonly SavedSnapshot _file = SavedSnapshot.Open(path, files);
+    private Task _hashCheck = Task.CompletedTask;
 
     public override string Name => "the snapshot";
 
@@ -32,16 +37,17 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
 
     private MvccStore LeaseStore => field ??= StoredBuckets.Load(_file.Database.Buckets, [MvccBuckets.Leases]);
 
-    public override Task OpenAsync(UndoReport report)
+    public override Task OpenAsync(UndoReport? report)
     {
-        Open();
-        report.Note($"Note: the snapshot has the revisions {Oldest.Revision} to {LastRevision}, without their times. "
+        Open(hashesBesideRead: report is null);
+        report?.Note($"Note: the snapshot has the revisions {Oldest.Revision} to {LastRevision}, without their times. "
             + "What was written or deleted after it is unknown.");
         return Task.CompletedTask;
     }
 
     /// <summary>Verifies the file, and finds out which revisions it has.</summary>
-    public void Open()
+    /// <param name="hashesBesideRead">Whether the checksum is computed during the first read, which fails if that does not match.</param>
+    public void Open(bool hashesBesideRead)
     {
         if (!skipsHashCheck && !_file.HasHash)
         {
@@ -50,21 +56,26 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
                     + "If it is a copy of member/snap/db, add --skip-hash-check");
         }
 
-        if (!skipsHashCheck)
+        if (!skipsHashCheck && hashesBesideRead)
+        {
+            _hashCheck = Task.Factory.StartNew(CheckHash, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        }
+        else if (!skipsHashCheck)
         {
             _file.RequireValidHash();
         }
 
-        try
+        ReportDamage(() =>
         {
             Oldest = UndoPoint.Of(Math.Max(1, StoredBuckets.Load(_file.Database.Buckets, [MvccBuckets.Meta]).CompactedRevision));
-            LastRevision = Oldest.Revision;
-            ReadBucket(MvccBuckets.Keys, (revision, _) => LastRevision = Math.Max(LastRevision, StoredChange.RevisionOf(revision)));
-        }
-        catch (DataDirectoryException damage) when (skipsHashCheck) // Its own advice is for a member's file.
+            var last = _file.Database.FindLastKey(MvccBuckets.Keys);
+            LastRevision = Math.Max(Oldest.Revision, last is null ? 0 : StoredChange.RevisionOf(last));
+        });
+
+        void CheckHash()
         {
-            throw ArchiveFlags.Error(
-                SingleLine.Escape($"{path} {damage.Problem}. Copy it again, or save a file with \"etcdctl snapshot save\""));
+            using var file = SavedSnapshot.Open(path, DataCopy.Files); // Its reads must not count as progress.
+            file.RequireValidHash();
         }
     }
 
@@ -94,9 +105,18 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
     public override Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys) =>
         Task.FromResult<IEnumerable<KeyValue>>(Read(keys, Point.Revision));
 
+    /// <summary>Reads the changes between the two points, and then what those keys had before. Together, that is one pass.</summary>
+    public override async Task<List<KeyDifference>> CompareWithAsync(KeySelection keys, PointInTime later)
+    {
+        var (start, changed) = (Point.Revision, new HashSet<ByteString>());
+        await MoveToAsync(later, clusterRevision: null);
+        var after = Replay(keys, start, Point.Revision, change => changed.Add(change.Pair.Key));
+        return KeyDifference.Between(changed.Count == 0 ? [] : Read(KeySelection.Of(changed), start), after.Values);
+    }
+
     public override Task<ByteString?> FindFirstAsync(IReadOnlyList<ByteString> keys)
     {
-        var found = keys is [] ? [] : Replay(new KeySelection(V3KeyRange.All, IsSought), Point.Revision, static _ => { });
+        var found = keys is [] ? [] : Replay(new KeySelection(V3KeyRange.All, IsSought), after: 0, Point.Revision, static _ => { });
         return Task.FromResult(keys.FirstOrDefault(found.ContainsKey));
 
         bool IsSought(ReadOnlySpan<byte> stored)
@@ -119,7 +139,7 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
     public override Task ReadLaterAsync(KeySelection keys, Func<PastChange, bool> visit)
     {
         var goesOn = true;
-        Replay(keys, LastRevision, change => goesOn = goesOn && (change.Pair.ModRevision <= Point.Revision || visit(change)));
+        Replay(keys, after: 0, LastRevision, change => goesOn = goesOn && (change.Pair.ModRevision <= Point.Revision || visit(change)));
         return Task.CompletedTask;
     }
 
@@ -131,24 +151,25 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
 
     private List<KeyValue> Read(KeySelection keys, long revision)
     {
-        var pairs = Replay(keys, revision, static _ => { }).Values.ToList();
+        var pairs = Replay(keys, after: 0, revision, static _ => { }).Values.ToList();
         pairs.Sort(static (left, right) => left.Key.Span.SequenceCompareTo(right.Key.Span));
         return pairs;
     }
 
-    /// <summary>Visits the changes up to a revision, and returns the keys that exist then.</summary>
-    private Dictionary<ByteString, KeyValue> Replay(KeySelection keys, long until, Action<PastChange> visit)
+    /// <summary>Visits the changes between two revisions, and returns those of their keys that exist at the end.</summary>
+    private Dictionary<ByteString, KeyValue> Replay(KeySelection keys, long after, long until, Action<PastChange> visit)
     {
         var pairs = new Dictionary<ByteString, KeyValue>();
-        ReadBucket(MvccBuckets.Keys, (position, stored) =>
+        ReadChanges(after, until, (position, stored) =>
         {
             var revision = StoredChange.RevisionOf(position);
-            if (revision > until || !keys.Contains(KeyValueFields.Read(stored).Key))
+            var fields = KeyValueFields.Read(stored);
+            if (revision > until || !keys.Contains(fields.Key))
             {
                 return;
             }
 
-            var pair = KeyValue.Parser.ParseFrom(stored);
+            var pair = keys.WithoutValue(fields) ?? KeyValue.Parser.ParseFrom(stored);
             pair.ModRevision = revision; // A tombstone stores none.
             pairs.Remove(pair.Key, out var previous);
             var change = new PastChange(UndoPoint.Of(revision - 1), pair, previous);
@@ -160,6 +181,45 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
             visit(change);
         });
         return pairs;
+    }
+
+    /// <summary>Reads slices of the bucket of keys, from after one revision until it has passed another.</summary>
+    private void ReadChanges(long after, long until, PairVisitor visit)
+    {
+        var (last, lastBytes) = (new byte[byte.MaxValue], sizeof(long));
+        BinaryPrimitives.WriteInt64BigEndian(last, after + 1); // A position is longer, so it follows its revision alone.
+        PairVisitor note = (position, stored) =>
+        {
+            visit(position, stored);
+            lastBytes = position.TryCopyTo(last) ? position.Length : lastBytes;
+        };
+        ReportDamage(() =>
+        {
+            while (!_file.Database.ReadSlice(MvccBuckets.Keys, last[..lastBytes], SliceBytes, note)
+                && BinaryPrimitives.ReadInt64BigEndian(last) <= until)
+            {
+                // It has read one slice.
+            }
+        });
+        _hashCheck.GetAwaiter().GetResult();
+    }
+
+    private void ReportDamage(Action read)
+    {
+        try
+        {
+            read();
+        }
+        catch (DataDirectoryException damage) when (skipsHashCheck) // Its own advice is for a member's file.
+        {
+            throw ArchiveFlags.Error(
+                SingleLine.Escape($"{path} {damage.Problem}. Copy it again, or save a file with \"etcdctl snapshot save\""));
+        }
+        catch
+        {
+            _hashCheck.GetAwaiter().GetResult(); // A wrong checksum is the better explanation.
+            throw;
+        }
     }
 
     private async Task<bool> HasMemberAsync(NetcdV3Client cluster, byte[] prefix)

@@ -26,7 +26,7 @@ internal sealed class TemporarySnapshot(Terminal console) : IDisposable
                 File.Delete(_path); // The open file stays readable, and is gone however the process ends.
             }
 
-            _source.Open();
+            _source.Open(hashesBesideRead: false);
         }
 
         return _source;

@@ -32,7 +32,8 @@ internal abstract class UndoSource : IDisposable
     public long LastRevision { get; protected set; }
 
     /// <summary>Runs a command on the source that the flags name, and reports what cannot be read as its error.</summary>
-    public static async Task<int> RunAsync(Invocation call, NetcdV3Client cluster, byte[] prefix, Func<UndoSource, Task<int>> run)
+    /// <remarks>The cluster may be null if the flags <see cref="NamesCopy">name a copy</see>.</remarks>
+    public static async Task<int> RunAsync(Invocation call, NetcdV3Client? cluster, byte[] prefix, Func<UndoSource, Task<int>> run)
     {
         if (NamesBackup(call))
         {
@@ -42,7 +43,7 @@ internal abstract class UndoSource : IDisposable
         try
         {
             return await UseAsync(!call.Flags.IsGiven("snapshot")
-                ? new ClusterSource(cluster, V3KeyRange.Prefix(prefix).Key, call.Console)
+                ? new ClusterSource(cluster!, V3KeyRange.Prefix(prefix).Key, call.Console)
                 : call.Flags.Text("snapshot") is { Length: > 0 } path
                     ? new SnapshotSource(path, call.Flags.Switch("skip-hash-check"), SourceDirectory.FilesFor(call.Console))
                 : throw ArchiveFlags.Error("--snapshot needs a file from \"netcdctl snapshot save\""));
@@ -70,17 +71,21 @@ internal abstract class UndoSource : IDisposable
         _ => true,
     };
 
+    /// <summary>Whether the flags name a backup or a snapshot file, which are read without a cluster.</summary>
+    public static bool NamesCopy(Invocation call) => NamesBackup(call) || call.Flags.IsGiven("snapshot");
+
     /// <summary>Finds out which revisions it has. Call it first.</summary>
-    public abstract Task OpenAsync(UndoReport report);
+    /// <param name="report">Gets the notes for an undo. Null for a command that only reads the keys of a point in time.</param>
+    public abstract Task OpenAsync(UndoReport? report);
 
     /// <summary>Refuses a cluster that the source does not come from. Call it at a point in time.</summary>
     public abstract Task RequireOwnAsync(NetcdV3Client cluster, byte[] prefix, UndoReport report);
 
     /// <summary>Goes to what the user has asked for; to the end if that is nothing.</summary>
     /// <param name="pointInTime">What the flags say.</param>
-    /// <param name="clusterRevision">The cluster's revision when the command began. A backup may lag behind it.</param>
+    /// <param name="clusterRevision">The cluster's revision when the command began. A backup may lag behind it. Null if unknown.</param>
     /// <exception cref="CommandException">The source lacks it.</exception>
-    public virtual Task MoveToAsync(PointInTime pointInTime, long clusterRevision)
+    public virtual Task MoveToAsync(PointInTime pointInTime, long? clusterRevision)
     {
         if (pointInTime.Time is not null || pointInTime.V2Index is not null)
         {
@@ -105,6 +110,21 @@ internal abstract class UndoSource : IDisposable
 
     /// <summary>Returns keys in order. No compaction can take them any more, and they can be enumerated until the next move.</summary>
     public abstract Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys);
+
+    /// <summary>Returns the keys that differ at a later point in time, and goes there.</summary>
+    public virtual async Task<List<KeyDifference>> CompareWithAsync(KeySelection keys, PointInTime later)
+    {
+        var start = Point;
+        await MoveToAsync(later, clusterRevision: null);
+        var end = Point;
+        return await KeyDifference.FindAsync(keys, start.Revision, some => ReadAtAsync(start, some), some => ReadAtAsync(end, some));
+
+        async Task<IEnumerable<KeyValue>> ReadAtAsync(UndoPoint point, KeySelection some)
+        {
+            await MoveToAsync(point);
+            return await ReadAsync(some);
+        }
+    }
 
     /// <summary>Counts the keys in a range, if that needs no reading of them. Otherwise returns null.</summary>
     public virtual long? Count(V3KeyRange range) => null;

@@ -30,6 +30,28 @@ internal sealed class RegistryKeys(string prefix)
     public KeySelection Select(IReadOnlyList<ObjectKey> keys) =>
         keys is [var one] ? KeySelection.Of(new V3KeyRange(Encode(one), ByteString.Empty)) : Select(keys.ToHashSet().Contains);
 
+    /// <summary>Selects a namespace and its objects, without those that change all the time.</summary>
+    public KeySelection SelectNamespace(ObjectKey space)
+    {
+        var all = Select(key => key == space || (key.Namespace == space.Name && !key.IsEphemeral));
+        var name = ArgumentBytes.Encode($"/{space.Name}");
+        return all with { Filter = key => key.IndexOf(name) >= 0 && all.Contains(key), Seek = Seek }; // The first test allocates nothing.
+
+        // Each resource has the keys of a namespace in one run.
+        ByteString Seek(ByteString key)
+        {
+            if (Decode(key.Span) is not { } other)
+            {
+                return ByteString.CopyFrom([.. key.Span, 0]);
+            }
+
+            var start = Encode(other.Resource == space.Resource ? space : new(other.Resource, space.Name, Name: ""));
+            return KeySelection.KeyOrder.Compare(key, start) < 0
+                ? start
+                : V3KeyRange.Prefix(Encode(new(other.Resource, Namespace: "", Name: ""))).End;
+        }
+    }
+
     public async Task<IEnumerable<StoredObject>> ReadAsync(UndoSource source, KeySelection keys) =>
         (await source.ReadAsync(keys)).Select(Decode);
 }

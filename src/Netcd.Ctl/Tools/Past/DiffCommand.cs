@@ -1,0 +1,135 @@
+using Netcd.Client.V3;
+using Netcd.Client.V3.Keys;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Tools.Archive;
+using Netcd.Ctl.Tools.Recovery;
+using Netcd.Ctl.Tools.Subtrees;
+using Netcd.Ctl.Tools.Undo;
+using Netcd.Ctl.Tools.Undo.Sources;
+using Netcd.Ctl.V2.Keys;
+using Netcd.Server.Backup.Archive;
+
+namespace Netcd.Ctl.Tools.Past;
+
+/// <summary>The <c>diff</c> command: compares the keys of a point in time with those of a later one, or of the running cluster.</summary>
+internal static class DiffCommand
+{
+    private static readonly CommandFlag[] SecondPoint =
+    [
+        new(FlagKind.Text, "to-at", "compare with this later time of the backup, and not with the cluster"),
+        new(FlagKind.Unsigned, "to-revision", "compare with this later revision"),
+        new(FlagKind.Text, "to-snapshot", "compare with this snapshot `file`, at its end or at --to-revision"),
+    ];
+
+    public static Command Command { get; } = new("diff", "show what has changed since a point in time, or between two")
+    {
+        Arguments = "<prefix>",
+        Description = "Kubernetes objects appear as YAML, without managedFields, and with the values of Secrets masked.",
+        IsEtcdctlCommand = false,
+        Flags =
+        [
+            .. PastFlags.Source, .. SecondPoint, .. PastFlags.Objects, ApiChoice.Flag, PastFlags.ShowSecrets,
+            new(FlagKind.Switch, "exact", "the argument is one key, not a prefix"),
+            new(FlagKind.Switch, "name-only", "list what has changed, without the values"),
+            new(FlagKind.Switch, "exit-code", "exit with 5 if there is a difference"),
+        ],
+        Activity = "comparing",
+        Run = RunAsync,
+    };
+
+    private static async Task<int> RunAsync(Invocation call)
+    {
+        var prefix = ArgumentBytes.Encode(call.Argument(index: 0, "a key or a prefix is required"));
+        var later = new PointInTime
+        {
+            Time = ArchiveFlags.TimeOf(call, "to-at"),
+            Revision = call.Flags.IsGiven("to-revision") ? (long)Math.Min(call.Flags.Unsigned("to-revision"), long.MaxValue) : null,
+        };
+        RequireFittingFlags(call, later);
+        var needsCluster = !SecondPoint.AreGiven(call) || !UndoSource.NamesCopy(call);
+        call = PastFlags.ChooseApi(needsCluster ? await UndoFlags.ChooseApiAsync(call, CommandSubject.BackupKeys) : call);
+        if (UndoFlags.IsV2(call))
+        {
+            return await CompareV2Async(call, later);
+        }
+
+        using var cluster = needsCluster ? V3Clients.Open(call) : null;
+        try
+        {
+            return await PastFlags.ReadAsync(
+                call, cluster, prefix, ArchiveFlags.PointInTimeOf(call), source => CompareAsync(call, source, cluster, prefix, later));
+        }
+        catch (NetcdV3Exception problem)
+        {
+            throw V3Clients.ErrorOf(problem);
+        }
+    }
+
+    private static void RequireFittingFlags(Invocation call, PointInTime later)
+    {
+        if (!ArchiveFlags.PointInTimeOf(call).IsChosen && !call.Flags.IsGiven("snapshot") && ArchiveFlags.KeptOf(call) is null)
+        {
+            throw ArchiveFlags.Error(
+                "give the point in time with --at, --revision or --snapshot; \"netcdctl archive changes\" helps to find it");
+        }
+
+        if (later is { Time: not null, Revision: not null })
+        {
+            throw ArchiveFlags.Error("give only one of --to-at and --to-revision");
+        }
+
+        if (call.Flags.IsGiven("to-snapshot") && (call.Flags.Text("to-snapshot") == "" || UndoFlags.IsV2(call)))
+        {
+            throw ArchiveFlags.Error("--to-snapshot needs a file from \"netcdctl snapshot save\", which has only v3 keys");
+        }
+    }
+
+    private static async Task<int> CompareAsync(
+        Invocation call, UndoSource source, NetcdV3Client? cluster, byte[] prefix, PointInTime later)
+    {
+        var range = call.Flags.Switch("exact") ? V3KeyRange.Of(prefix) : V3KeyRange.Prefix(prefix);
+        var (keys, start) = (await PastKeys.OfAsync(call, range, source), source.Point);
+        if (later.IsChosen && !call.Flags.IsGiven("to-snapshot"))
+        {
+            RequireOrder(start, later);
+            var changed = await source.CompareWithAsync(keys.Selection, later);
+            return new DiffPrinter(call, keys, $"at {start}", $"at {source.Point}").Print(changed);
+        }
+
+        using UndoSource other = call.Flags.Text("to-snapshot") is { Length: > 0 } path
+            ? new SnapshotSource(path, call.Flags.Switch("skip-hash-check"), SourceDirectory.FilesFor(call.Console))
+            : new ClusterSource(cluster!, range.Key, call.Console); // Without a second point, there is one.
+        await other.OpenAsync(report: null);
+        await other.MoveToAsync(later, clusterRevision: null);
+        var differences = await KeyDifference.FindAsync(keys.Selection, start.Revision, source.ReadAsync, other.ReadAsync);
+        return new DiffPrinter(call, keys, $"at {start}", other is ClusterSource ? "now" : $"at {other.Point}").Print(differences);
+    }
+
+    private static Task<int> CompareV2Async(Invocation call, PointInTime later) => ArchiveSession.RunAsync(call, async session =>
+    {
+        var top = V2KeyInvocation.KeyOf(call);
+        var (start, before) = PastV2Keys.Read(session, ArchiveFlags.PointInTimeOf(call), top);
+        RequireOrder(start, later);
+        var (end, after) = later.IsChosen ? PastV2Keys.Read(session, later, top) : (null, await ReadClusterAsync());
+        var differences = KeyDifference.Between(PastV2Keys.PairsOf(top, before), PastV2Keys.PairsOf(top, after));
+        var keys = new PastKeys(KeySelection.Of(V3KeyRange.All), Registry: null);
+        return new DiffPrinter(call, keys, $"at {start}", end is null ? "now" : $"at {end}")
+            .Print(differences.FindAll(one => !call.Flags.Switch("exact") || one.Key.ToStringUtf8() == top));
+
+        async Task<IReadOnlyList<SubtreeEntry>> ReadClusterAsync()
+        {
+            using var cluster = await V2Session.OpenAsync(call);
+            using var subtree = Subtree.In(cluster, top);
+            return await subtree.ReadAsync(call, cluster.TimeoutToken);
+        }
+    });
+
+    private static void RequireOrder(UndoPoint start, PointInTime later)
+    {
+        if (later.Revision < start.Revision || later.Time < start.Time)
+        {
+            throw ArchiveFlags.Error($"the second point in time, {later}, is before the first, {start}");
+        }
+    }
+}

@@ -1,6 +1,7 @@
 using Microsoft.Playwright;
 using Netcd.Console.Tests.Browsing;
 using Netcd.TestKit.Processes;
+using Netcd.TestKit.RawHttp;
 using static Microsoft.Playwright.Assertions;
 
 namespace Netcd.Console.Tests;
@@ -38,6 +39,49 @@ public sealed class RefreshingTests(BrowserFixture browser)
 
         await session.OpenAsync("users/");
         await session.ExpectTextAsync("v3 authentication closes the v2 keys");
+    });
+
+    [Fact]
+    public Task A_hidden_key_stays_current_after_another_was_shown() => browser.VisitAsync(async session =>
+    {
+        await session.Cluster.PutAsync("/d/_a", "one");
+        await session.Cluster.PutAsync("/d/_b", "other");
+        foreach (var (name, value) in new[] { ("_a", "one"), ("_b", "other"), ("_a", "one") })
+        {
+            await session.OpenAsync($"keys/d/{name}");
+            await Expect(session.ValuePanel).ToHaveTextAsync(value);
+        }
+
+        await session.Cluster.PutAsync("/d/_a", "two");
+
+        await Expect(session.ValuePanel).ToHaveTextAsync("two");
+    });
+
+    [Fact]
+    public Task A_v2_user_with_one_prefix_exports_it_and_sees_when_it_is_revoked() =>
+        browser.VisitNewClusterAsync(new BrowserNewContextOptions(), memberCount: 1, async session =>
+    {
+        const string Prefix = """{"kv":{"read":["/app/*"]}}""";
+        await session.Cluster.PutAsync("/app/k", "v");
+        await session.SendAsync("PUT", "/v2/auth/roles/r", $$"""{"role":"r","permissions":{{Prefix}}}""");
+        await session.SendAsync("PUT", "/v2/auth/users/al", """{"user":"al","password":"x","roles":["r"]}""");
+        await session.SendAsync("PUT", "/v2/auth/users/root", """{"user":"root","password":"x"}""");
+        await session.SendAsync("PUT", "/v2/auth/enable");
+        await session.Page.Clock.InstallAsync();
+        await session.OpenAsync("keys/app");
+        await session.ExpectRowsAsync("app", "k");
+        await session.LogInAsync("al", "x");
+        await session.ExpectDialogClosedAsync();
+
+        await session.ClickButtonAsync("Export");
+        await session.ConfirmAsync("Export");
+        await session.ExpectTextAsync("1 key exported");
+        await session.ClickLinkAsync("Live");
+        await session.ExpectTextAsync("Only the changes below /app are listed.");
+
+        await session.Cluster.SendAsync(BasicAuth.Request("DELETE", "/v2/auth/roles/r", "root:x"));
+        await session.Page.Clock.FastForwardAsync(15_000);
+        await session.ExpectTextAsync("You may not see changes below /app.");
     });
 
     [Theory]

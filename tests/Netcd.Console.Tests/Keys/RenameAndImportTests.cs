@@ -55,6 +55,32 @@ public sealed class RenameAndImportTests(BrowserFixture browser)
     });
 
     [Fact]
+    public Task A_rename_onto_an_equal_key_loses_neither() => browser.VisitAsync(async session =>
+    {
+        await Task.WhenAll(((string[])["/a/b/c", "/a/b/b/c", "/a/x", "/a/y"]).Select(key => session.Cluster.PutAsync(key, "equal")));
+        await session.OpenAsync("keys/a/b");
+        await DryRunAsync("/a", "There are keys already at the new path.");
+        await session.ConfirmAsync("Cancel");
+
+        await session.Row("x").ClickAsync();
+        await Expect(session.ValuePanel).ToHaveTextAsync("equal");
+        await DryRunAsync("/a/y", "1 unchanged");
+        await session.SendAsync("DELETE", "/v2/keys/a/y");
+        await session.ConfirmAsync("Rename 1 key");
+
+        await session.ExpectTextAsync("Stopped at /a/y");
+        Assert.Equal("equal", await session.Cluster.ValueAsync("/a/x"));
+
+        async Task DryRunAsync(string target, string expected)
+        {
+            await session.ClickButtonAsync("Rename");
+            await session.FillAsync("New path", target);
+            await session.ConfirmAsync("Dry run");
+            await session.ExpectTextAsync(expected);
+        }
+    });
+
+    [Fact]
     public Task An_interrupted_rename_can_be_resumed() => browser.VisitAsync(async session =>
     {
         await session.Cluster.FillAsync([.. Enumerable.Range(10, 20).Select(number => $"/app/k{number}")]);

@@ -144,6 +144,14 @@ public sealed class SavingTests(BrowserFixture browser)
         await SetTtlAsync("");
         Assert.Null((await ReadAsync(session, "/work"))["ttl"]);
 
+        await session.ClickButtonAsync("Set the TTL");
+        await session.FillAsync("TTL in seconds", "500");
+        await session.SendAsync("DELETE", "/v2/keys/work?recursive=true");
+        await session.Cluster.PutAsync("/work", "precious");
+        await session.ConfirmAsync("Save");
+        await session.ExpectTextAsync("Another client changed it meanwhile.");
+        Assert.Equal("precious", await session.Cluster.ValueAsync("/work"));
+
         async Task SetTtlAsync(string seconds)
         {
             await session.ClickButtonAsync("Set the TTL");

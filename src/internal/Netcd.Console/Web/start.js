@@ -1,9 +1,11 @@
 // The page: what stands around the views, and what they share.
 import { encodeUtf8 } from './api/bytes.js';
-import { allowWriting, logOut, request, user } from './api/client.js';
+import { allowWriting, logOut, NoAnswer, request, user } from './api/client.js';
 import { findDefaultApi } from './api/default-api.js';
 import { Feed } from './api/feed.js';
+import { readIfThere } from './api/keys.js';
 import { takeTurns } from './api/turns.js';
+import { asFolder } from './editing/key-store.js';
 import { v2Store } from './editing/v2-store.js';
 import { keysView } from './keys/keys-view.js';
 import { placeOf, Tree } from './keys/tree.js';
@@ -23,7 +25,9 @@ import { V3Session } from './v3/session.js';
 import { v3Views } from './v3/views.js';
 
 const liveView = () => changesView(
-  page, page.changes, async () => page.feedState.isLogin && Promise.reject(new Error(t('feedRefused', { path: page.watched }))),
+  page, page.changes,
+  async () => page.feedState instanceof Error
+    && Promise.reject(page.feedState.isLogin ? new Error(t('feedRefused', { path: page.watched })) : page.feedState),
   ({ key }) => v2Store.show({ key }));
 const views = { v2: { keys: keysView, live: liveView, members: membersView, users: usersView }, v3: v3Views };
 const viewsAtLearner = ['keys', 'members']; // The others need a watch, or a call that only a voter serves.
@@ -38,6 +42,7 @@ const page = {
   status: new Status({ onchange: drawStatus, onrestore, refreshView }),
   feedState: 'live',
   watched: '/', // What the changes are followed of.
+  isFollowed: (path) => (hiddenPart(path) ? hiddenPart(path) === hiddenFeed.path : isFollowing && path.startsWith(asFolder(page.watched))),
   placeIn: placeOf,
   go: (place) => {
     location.hash = `#/${place.split('/').map(encodeURIComponent).join('/')}`;
@@ -55,7 +60,7 @@ let view = null;
 let drawing = null;
 let isFollowing = false;
 let [wasLearner, isTreeOld] = [false, false];
-let reloadedIn = 0; // Keys that no feed covers are read again in each round.
+let checkedIn = 0; // The last round of `checkV2`.
 let restoredAt = -Infinity;
 let shownPlace = location.hash;
 
@@ -95,8 +100,11 @@ page.tree = new Tree({
       if (hidden !== hiddenFeed.path) {
         hiddenFeed.start(hidden, index, await isNetcd());
       }
-    } else if (!isFollowing || (path !== page.watched && page.watched.startsWith(path.replace(/\/?$/, '/')))) {
+    } else if (!isFollowing || (path !== page.watched && page.watched.startsWith(asFolder(path)))) {
       isFollowing = true;
+      if (path !== page.watched) {
+        page.changes.note(path === '/' ? 'permissionsNotice' : 'feedPartial', { path });
+      }
       page.watched = path;
       feed.start(path, index, await isNetcd());
     }
@@ -230,15 +238,26 @@ async function refreshView() {
   if (api === null) {
     return;
   }
-  const hasFailed = page.feedState instanceof Error;
   if (api === 'v3') {
     await page.v3.check(page.status.v3AuthVersion).catch(() => {});
-  } else if (isTreeOld || ((hasFailed || page.watched !== '/') && reloadedIn !== page.status.round)) {
-    reloadedIn = page.status.round;
-    isFollowing &&= !hasFailed;
-    await reload();
+  } else if (isTreeOld || checkedIn !== page.status.round) {
+    checkedIn = page.status.round;
+    await checkV2();
   }
   await view?.refresh();
+}
+
+/** Reads the keys again that no feed covers. A feed outlives the permission that it began with, so that is checked too. */
+async function checkV2() {
+  if (isFollowing && (page.status.isV2AuthOn || page.status.isV3AuthOn)) {
+    await readIfThere(`${asFolder(page.watched)}_`).catch((failure) => { page.feedState = failure.isLogin ? failure : page.feedState; });
+  }
+  if (page.feedState instanceof Error) {
+    stopFeeds();
+  }
+  if (isTreeOld || !isFollowing || page.watched !== '/' || hiddenFeed.path) {
+    await reload();
+  }
 }
 
 function isNetcd() {
@@ -268,7 +287,7 @@ function stateLink() {
   const leader = !isStale && cluster?.members.find(({ isLeader }) => isLeader);
   const grade = !cluster && !isStale ? '' : !leader ? 'bad' : cluster.mayLose === 0 && cluster.voters > 1 ? 'warn' : 'good';
   return h('a', { class: ['state', grade], href: addressOf(api, 'members') },
-    leader ? [t('leads'), ' ', named(leader.name)] : t(problem ? 'noAnswer' : isStale ? 'unknown' : cluster ? 'noLeader' : 'loading'));
+    leader ? [t('leads'), ' ', named(leader.name)] : t(problem instanceof NoAnswer ? 'noAnswer' : isStale ? 'unknown' : cluster ? 'noLeader' : 'loading'));
 }
 
 function drawHeader() {
@@ -297,9 +316,10 @@ function leave() {
 /** Another user may see other things: nothing of what was read stays. */
 function startAnew() {
   stopFeeds();
-  Object.assign(page, { changes: new ChangeLog(), feedState: 'live' });
+  Object.assign(page, { changes: new ChangeLog(), feedState: 'live', watched: '/' });
   page.tree.root.children = null;
   page.tree.filter = null;
+  page.tree.refresh();
   page.v3.reset();
   hasBegunV2 = false;
   view?.close?.();

@@ -7,10 +7,10 @@ const role = (name) => `v2/auth/roles/${encodeURIComponent(name)}`;
 
 export const isOn = async () => (await request('GET', 'v2/auth/enable')).body.enabled;
 
-/** etcd refuses a wrong password as it does a missing permission, so there only that of root can be checked. */
-export async function checkPassword(name, password) {
+/** etcd refuses a wrong password as it does a missing permission, so there this gives false for all but root. */
+export function checkPassword(name, password) {
   const options = { authorization: basicHeader(name, password) };
-  await request('GET', 'netcd/login', options)
+  return request('GET', 'netcd/login', options)
     .catch((failure) => (failure.status !== 404 ? Promise.reject(failure) : name === 'root' && request('GET', user(name), options)))
     .catch((failure) => Promise.reject(failure.isLogin ? new Error(t('failLogin')) : failure));
 }

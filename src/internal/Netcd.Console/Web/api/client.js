@@ -111,7 +111,8 @@ export async function open(method, path, {
   }
   setClock(Date.parse(response.headers.get('Date')) + 500); // It tells whole seconds.
   if (!response.ok) {
-    throw new Refusal(response.status, await errorOf(response));
+    const error = await errorOf(response);
+    throw response.status >= 502 && error.message?.startsWith('proxy: ') ? new NoAnswer(false) : new Refusal(response.status, error);
   }
   return response;
 }

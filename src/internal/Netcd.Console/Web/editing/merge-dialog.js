@@ -2,7 +2,7 @@
 import { encodeUtf8 } from '../api/bytes.js';
 import { merge } from '../keys/merge.js';
 import { fromEditor } from '../keys/value-forms.js';
-import { ask, button, duration, fill, h, hint, keyLabel, t } from '../parts/ui.js';
+import { ask, button, duration, fill, h, hint, keyLabel, mayDiscard, t } from '../parts/ui.js';
 import { diffTable } from '../values/diff.js';
 import { ValueField } from '../values/value-field.js';
 import { encode, isEditableAsText } from '../values/value-text.js';
@@ -61,8 +61,16 @@ export function askToMerge({ api, base, mine, theirs, ttlFor, save, ongiveup }) 
       h('p', { role: 'status' }, t(advice, { n: conflicts })),
       api === 'v2' && Boolean(ttl || theirs?.ttl || base.ttl)
         && hint(t('expiries', { theirs: expiryOf(theirs?.ttl), saved: expiryOf(ttl) })),
-      h('div', { class: 'actions' }, button(t('takeTheirs'), giveUp), button(t('takeMine'), () => result.set(own))),
+      h('div', { class: 'actions' }, button(t('takeTheirs'), giveUp), button(t('takeMine'), () => takeOwn(own))),
       result.elements);
+  }
+
+  /** @param {Bytes} own */
+  function takeOwn(own) {
+    if (mayDiscard(result.input.matches('.typed'))) {
+      result.input.classList.remove('typed');
+      result.set(own);
+    }
   }
 
   function giveUp() {

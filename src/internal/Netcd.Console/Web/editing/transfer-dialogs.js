@@ -100,10 +100,11 @@ function planToWrite(store, steps, target) {
 
 /** A rename overwrites nothing. @param {KeyStore} store @param {Step[]} copies @param {Source} source @param {Source} target */
 function planToRename(store, copies, source, target) {
+  const sources = new Set(copies.map(({ entry }) => source.key + entry.path));
   /** @type {Step[]} */
   const steps = copies.map((step) => ({
     ...step,
-    kind: store.mayRenameTo(step) ? step.kind : 'blocked',
+    kind: store.mayRenameTo(step) && !sources.has(step.target) ? step.kind : 'blocked',
     source: { key: source.key + step.entry.path, modRevision: step.entry.modRevision ?? 0 },
   }));
   const obstacle = count(steps, 'lost') > 0 ? t('lostStays') : count(steps, 'blocked') > 0 && t('targetExists');

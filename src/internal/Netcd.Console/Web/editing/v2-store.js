@@ -4,6 +4,7 @@ import * as api from '../api/keys.js';
 import { hasLostBytes } from '../keys/value-forms.js';
 import { surveyByListing } from '../parts/destroy-dialog.js';
 import { t } from '../parts/ui.js';
+import { asFolder } from './key-store.js';
 
 /** @import { Bytes } from '../api/bytes.js' */
 /** @import { Entry, KeyStore, Progress, Source, Step, Version } from './key-store.js' */
@@ -37,7 +38,7 @@ export const v2Store = {
     async () => (await readAll(folder)).slice(1).map(({ key, dir }) => `${key}${dir ? '/' : ''}`),
     (names) => [t('deleteMany', { n: names.filter((name) => !name.endsWith('/')).length }), ' ',
       t('deleteDirectories', { n: names.filter((name) => name.endsWith('/')).length })],
-    () => remove(pathOf(folder), { recursive: true })),
+    () => remove(requestPathOf(folder), { recursive: true })),
   read,
   plan,
   write,
@@ -67,6 +68,9 @@ function textOf(bytes) {
 /** @param {Bytes} key */
 const pathOf = (key) => `/${textOf(key).split('/').filter(Boolean).join('/')}`;
 
+/** A role for `/app/*` allows `/app/`, and not `/app`. @param {Bytes} key */
+const requestPathOf = (key) => (key.endsWith('/') ? asFolder(pathOf(key)) : pathOf(key));
+
 /** @param {Promise<unknown>} request @param {...number} codes the errors that give false */
 const succeeds = (request, ...codes) => request.then(() => true, (error) => (codes.includes(error.code) ? false : Promise.reject(error)));
 
@@ -74,7 +78,7 @@ const succeeds = (request, ...codes) => request.then(() => true, (error) => (cod
 async function readAll(key) {
   /** @type {(node: Node) => Node[]} */
   const flatten = (node) => [node, ...(node.nodes ?? []).flatMap(flatten)];
-  const top = await api.readIfThere(pathOf(key), { recursive: true, quorum: true });
+  const top = await api.readIfThere(requestPathOf(key), { recursive: true, quorum: true });
   return top ? flatten(top) : [];
 }
 
@@ -139,7 +143,8 @@ function compare({ value, ttl, isDirectory = false }, old) {
 
 /** @param {Step[]} steps @param {Progress} progress */
 async function write(steps, { onprogress, signal }) {
-  const open = steps.filter(({ kind }) => kind === 'create' || kind === 'change')
+  // A rename writes an equal key too, since it may have been deleted meanwhile, or may expire sooner.
+  const open = steps.filter(({ kind, source, entry }) => kind === 'create' || kind === 'change' || (source && !entry.isDirectory))
     .sort((one, other) => (one.target < other.target ? -1 : 1));
   let done = 0;
   onprogress(done, open.length);

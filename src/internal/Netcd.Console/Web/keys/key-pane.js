@@ -45,17 +45,26 @@ export class KeyPane {
   /** An event that comes meanwhile is at least as new. */
   async read() {
     const { path, latest } = this;
-    const stored = await readIfThere(path);
+    const stored = await readIfThere(this.node?.isDirectory ? asFolder(path) : path);
     if (this.path === path && (this.latest === latest || stored?.modifiedIndex > this.latest?.node.modifiedIndex)) {
       Object.assign(this, { stored, isOutdated: true });
       this.draw();
     }
   }
 
-  /** A client that renews a TTL causes no event. */
+  /** A client that renews a TTL causes no event, and the feeds do not cover all keys. */
   async refresh() {
-    if (this.stored?.expiration || (this.node?.isDirectory && this.node.expires > 0)) {
-      await this.read();
+    const { path, node, stored } = this;
+    if (path && (node?.isDirectory ? node.expires > 0 : stored?.expiration || !this.page.isFollowed(path))) {
+      await this.reload();
+    }
+  }
+
+  /** A member that does not respond has a banner. */
+  async reload() {
+    this.isOutdated = Boolean(this.path);
+    if (this.path && (!this.node?.isDirectory || this.node.expires > 0 || this.node.isForbidden)) {
+      await this.read().catch((failure) => failure.isLogin && !this.editor && this.fail(failure));
     }
   }
 
@@ -84,7 +93,7 @@ export class KeyPane {
   render() {
     const { path, stored, latest } = this;
     const node = this.node = this.page.tree.find(path);
-    if (stored?.dir) {
+    if (stored?.dir && stored.key) {
       node?.take(stored);
     }
     update(this.element, this.back(), this.head(), stored && !stored.dir ? this.ofKey() : node?.isDirectory ? this.ofDirectory() : [
@@ -101,13 +110,13 @@ export class KeyPane {
       facts([
         [t('kind'), t('directory')],
         [t('children'), node.children ? number(node.children.length) : t('unknown')],
-        !isRoot && [t('createdIndex'), number(node.created)],
+        node.created && [t('createdIndex'), number(node.created)],
         node.expires > 0 && [t('expires'), countdown(node.expires)],
       ]),
       h('div', { class: 'actions' },
         button(t('new'), () => askToCreate(v2Store, source.key), 'primary writes'),
         isRoot ? button(t('export'), () => askToExport(v2Store, source))
-          : [button(t('setTtl'), () => askForTtl(path, node.expires > 0), 'writes'), keyActions(v2Store, source, null)]),
+          : [button(t('setTtl'), () => askForTtl(node), 'writes'), keyActions(v2Store, source, null)]),
       this.childrenOf(node),
       isRoot && node.children?.length === 0 && [
         hint(t('v2Empty')),
@@ -147,7 +156,7 @@ export class KeyPane {
 
   edit() {
     const { stored } = this;
-    const ttl = stored.expiration && Math.max(1, Math.round((Date.parse(stored.expiration) - now()) / 1000));
+    const ttl = secondsUntil(Date.parse(stored.expiration));
     this.editor = new KeyEditor(v2Store, { ...versionOf(stored), ttl }, async () => {
       await this.read().catch(() => {}); // The feed brings the same.
       if (this.path === stored.key) {
@@ -190,14 +199,26 @@ export class KeyPane {
   }
 }
 
-function askForTtl(path, hasTtl) {
+/** The API would make an empty value of a key that has taken the directory's place, and has no condition against that. */
+function askForTtl({ path, created, expires }) {
+  const ttl = ttlInput(secondsUntil(expires));
+  let isChanged = false;
+  ttl.addEventListener('input', () => { isChanged = true; });
   ask({
     title: t('setTtl'),
     action: t('save'),
-    body: [h('p', { class: 'key' }, named(path)), field(t('v2Ttl'), Object.assign(ttlInput(0), { required: !hasTtl }), t('directoryTtlHint'))],
-    act: async (data) => {
-      await write(path, { dir: true, ttl: data.get('ttl'), prevExist: true });
-      tell(t('saved', { key: path }));
+    body: [h('p', { class: 'key' }, named(path)), field(t('v2Ttl'), ttl, t('directoryTtlHint'))],
+    act: async () => {
+      if (isChanged) {
+        const current = await readIfThere(asFolder(path), { quorum: true });
+        if (!current?.dir || current.createdIndex !== (created ?? current.createdIndex)) {
+          throw new Error(t('failChanged'));
+        }
+        await write(asFolder(path), { dir: true, ttl: ttl.value, prevExist: true });
+        tell(t('saved', { key: path }));
+      }
     },
   });
 }
+
+const secondsUntil = (expires) => (expires ? Math.max(1, Math.round((expires - now()) / 1000)) : 0);

@@ -43,7 +43,7 @@ export function keysView(page) {
     element,
     open,
     refresh: () => (pane.hasFailed ? open(shownPath) : pane.refresh()),
-    reload: () => pane.path && pane.read().catch((failure) => pane.editor || pane.fail(failure)),
+    reload: () => pane.reload(),
     isUnsaved: () => pane.isUnsaved,
     draw: () => {
       element.classList.toggle('is-empty', tree.root.children?.length === 0 && !tree.root.isForbidden);
@@ -102,7 +102,7 @@ export function keysView(page) {
     named(node.name, 'name'),
     node.isDirectory
       ? h('span', { class: 'preview' }, node.loading ? t('loading') : node.children ? number(node.children.length) : '')
-      : preview(node.preview),
+      : preview(node.isHidden ? '' : node.preview),
     node.expires > 0 && clock());
   }
 

@@ -3,7 +3,7 @@ import { checkPassword, isOn } from '../api/auth.js';
 import { logIn } from '../api/client.js';
 import { isAuthEnabled } from '../api/v3/auth.js';
 import { authenticate } from '../api/v3/gateway.js';
-import { ask, field, hint, t, textInput, textOf } from '../parts/ui.js';
+import { ask, field, hint, notify, t, textInput, textOf } from '../parts/ui.js';
 import { passwordField } from '../users/user-forms.js';
 
 /** @param {string} api the one in view, whose users count if both have some @param {() => void} ondone */
@@ -19,7 +19,9 @@ export function askForLogin(api, ondone) {
     act: async (data) => {
       const [name, password] = [textOf(data, 'name'), textOf(data, 'password')];
       const [isV2On, isV3On] = await Promise.all([isOn().catch(() => false), isAuthEnabled()]);
-      await (isV2On && (api === 'v2' || !isV3On) ? checkPassword : authenticate)(name, password);
+      if (await (isV2On && (api === 'v2' || !isV3On) ? checkPassword : authenticate)(name, password) === false) {
+        notify(t('loginUnchecked', { user: name }));
+      }
       logIn(name, password);
       ondone();
     },

@@ -23,5 +23,8 @@ public sealed class SavedTextTests
     [InlineData("efbbbf6772fc6e")] // The same behind the mark of UTF-8.
     [InlineData("6772c3")] // Cut off within a letter.
     [InlineData("67007200")] // UTF-16 without a mark.
+    [InlineData("fffe61000a")] // UTF-16 with an appended line feed.
+    [InlineData("fffe00d86100")] // Half of a surrogate pair.
+    [InlineData("fffe000000001100")] // UTF-32 beyond the last character.
     public void Other_bytes_are_no_text(string hex) => Assert.Null(SavedText.Decode(Convert.FromHexString(hex)));
 }

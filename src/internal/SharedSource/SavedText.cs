@@ -10,24 +10,17 @@ internal static class SavedText
     /// <summary>Returns null if the bytes are no such text. UTF-16 without a mark shows by its NULs.</summary>
     public static string? Decode(byte[] bytes)
     {
-        try
-        {
-            var text = Read(bytes, throwOnInvalidBytes: true);
-            return text.Contains('\0', StringComparison.Ordinal) ? null : text;
-        }
-        catch (DecoderFallbackException)
-        {
-            return null;
-        }
+        // A reader that has found a mark replaces invalid bytes, whatever its own encoding does.
+        var (text, encoding) = Read(bytes);
+        return bytes.AsSpan().EndsWith(encoding.GetBytes(text)) && !text.Contains('\0', StringComparison.Ordinal) ? text : null;
     }
 
     /// <summary>Replaces invalid bytes with U+FFFD.</summary>
-    public static string DecodeLeniently(byte[] bytes) => Read(bytes, throwOnInvalidBytes: false);
+    public static string DecodeLeniently(byte[] bytes) => Read(bytes).Text;
 
-    private static string Read(byte[] bytes, bool throwOnInvalidBytes)
+    private static (string Text, Encoding Encoding) Read(byte[] bytes)
     {
-        var encoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes);
-        using var reader = new StreamReader(new MemoryStream(bytes), encoding);
-        return reader.ReadToEnd();
+        using var reader = new StreamReader(new MemoryStream(bytes));
+        return (reader.ReadToEnd(), reader.CurrentEncoding);
     }
 }

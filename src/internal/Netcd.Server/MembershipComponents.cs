@@ -11,7 +11,7 @@ internal sealed class MembershipComponents
     {
         var (options, membership, inquiry) = (shared.Options, shared.Membership, shared.Inquiry);
         Status = new ClusterStatusReader(
-            shared.Id, shared.StartTime, shared.Node, shared.Progress, membership, shared.Peers,
+            shared.Id, shared.StartTime, shared.Node, shared.Progress, membership, shared.Peers, shared.Mixed.OldPeers,
             shared.Directory.KeepsV3Data ? v3.Store : null, v3.MvccCounters, shared.Mixed.Releases, shared.Mixed.V2Gate, shared.Inbox,
             shared.PeerStatuses, options.Threads, shared.Time, shared.Lifetime.Completion);
         var etcds = new EtcdLearnerCheck(options.LearnersMax, membership, inquiry, shared.Mixed.Prober.IsEtcd);

@@ -96,6 +96,7 @@ public sealed class LateMemberTests : IAsyncLifetime, IDisposable
         Assert.True(late.V3.Store.CurrentRevision < keys + 2);
         Assert.Equal(2, _log.Count($"member {late.Id} runs netcd 0.5.0 or older; upgrade all members to 0.9.0 first")); // Once at each.
         Assert.True(leader.Guards.CountOf(Guard.MixedCluster) > 0);
+        Assert.Equal(0, (await _cluster.TickUntilDoneAsync(leader.ReadStatusAsync())).MayLose);
 
         await _cluster.StopAsync("c");
         await _cluster.TickAsync(count: 2);

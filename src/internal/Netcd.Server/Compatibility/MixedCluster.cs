@@ -22,7 +22,6 @@ internal sealed class MixedCluster
     private readonly AppliedState _state;
     private readonly V3Gate _v3Gate;
     private readonly V3EntryFilter _v3Filter;
-    private readonly OldPeerGate _oldPeers;
     private readonly ILogger _logger;
 
     public MixedCluster(
@@ -39,7 +38,7 @@ internal sealed class MixedCluster
         ILogger logger,
         CancellationToken stopping)
     {
-        (_versionChoice, _state, _oldPeers, _logger) = (versionChoice, state, oldPeers, logger);
+        (_versionChoice, _state, OldPeers, _logger) = (versionChoice, state, oldPeers, logger);
         var writer = new MarkerWriter(postToDriver);
         Releases = new EtcdReleaseHistory(directory.EtcdReleases);
         if (Releases.Present is not null)
@@ -67,6 +66,8 @@ internal sealed class MixedCluster
 
     public EtcdReleaseHistory Releases { get; }
 
+    public OldPeerGate OldPeers { get; }
+
     /// <summary>Decides whether a v2 entry may be proposed.</summary>
     public V2Gate V2Gate { get; }
 
@@ -89,5 +90,5 @@ internal sealed class MixedCluster
     /// <param name="receiver">Learns of a withheld snapshot.</param>
     /// <param name="discardThrough">Discards the log up to an index. It must wait for the end of the current Ready.</param>
     public SendFilter CreateSendFilter(IPeerReceiver receiver, Action<ulong> discardThrough) =>
-        new(new V2EntryFilter(V2Gate, _versionChoice, Prober, _state.V2Store, discardThrough, _logger), _v3Filter, _oldPeers, receiver);
+        new(new V2EntryFilter(V2Gate, _versionChoice, Prober, _state.V2Store, discardThrough, _logger), _v3Filter, OldPeers, receiver);
 }

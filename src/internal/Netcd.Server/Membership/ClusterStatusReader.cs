@@ -24,6 +24,7 @@ internal sealed class ClusterStatusReader(
     RaftProgress progress,
     ClusterMembership membership,
     IPeerTransport peers,
+    OldPeerGate oldPeers,
     MvccReader? v3,
     MvccCounters counters,
     EtcdReleaseHistory etcdReleases,
@@ -154,7 +155,7 @@ internal sealed class ClusterStatusReader(
     private MemberStatus Describe(MemberRecord member, bool isLearner, MemberId leader) =>
         new(member.Id.ToString(), member.Name, member.PeerUrls, MemberStatus.RoleOf(isLearner), member.Id == leader, member.IsStarted)
         {
-            ReachableSince = (member.Id == self ? startTime : peers.ActiveSince(member.Id)?.Time)
+            ReachableSince = (member.Id == self ? startTime : oldPeers.Refuses(member.Id) ? null : peers.ActiveSince(member.Id)?.Time)
                 ?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture),
         };
 

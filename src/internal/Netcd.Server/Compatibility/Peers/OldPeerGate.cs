@@ -25,9 +25,11 @@ internal sealed class OldPeerGate(GuardCounters guards, ILogger logger)
         _refused = refused;
     }
 
+    public bool Refuses(MemberId peer) => _refused.AsSpan().Contains(peer);
+
     public bool Admits(MemberId peer)
     {
-        if (!_refused.AsSpan().Contains(peer))
+        if (!Refuses(peer))
         {
             return true;
         }

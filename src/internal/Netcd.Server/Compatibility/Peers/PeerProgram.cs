@@ -18,7 +18,7 @@ internal sealed record PeerProgram(MemberId Id, Version Release, string Cluster,
     public bool LacksV2 => IsEtcd3 && EtcdFeatures.Of(Release).LacksV2;
 
     /// <summary>Whether it is a netcd member that would apply entries differently. Its status has no version to compare.</summary>
-    public bool IsTooOld => Status is { HistoryText: null };
+    public bool IsTooOld { get; private init; }
 
     public V3Support Support => Status switch
     {
@@ -38,10 +38,11 @@ internal sealed record PeerProgram(MemberId Id, Version Release, string Cluster,
         }
 
         // Only a response distinguishes an etcd from a netcd. A timeout proves nothing.
-        var program = new PeerProgram(member.Id, release, version.Cluster, Status: null);
-        return release.Major < 3 ? program
-            : await PeerStatusReader.FetchAsync(member, inquiry, timeout, cancellationToken) is { } status
-                ? program with { Status = status.Netcd }
-            : null;
+        var status = await PeerStatusReader.FetchAsync(member, inquiry, timeout, cancellationToken);
+        var program = new PeerProgram(member.Id, release, version.Cluster, Status: null)
+        {
+            IsTooOld = status?.Netcd is { HistoryText: null },
+        };
+        return release.Major < 3 ? program : status is null ? null : program with { Status = status.Netcd };
     }
 }

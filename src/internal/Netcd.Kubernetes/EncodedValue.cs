@@ -40,6 +40,9 @@ public sealed class EncodedValue
         ? string.Join(':', Encoding.UTF8.GetString(_value.Span[..Math.Min(_value.Length, HeaderBytesMax)]).Split(':')[2..].Take(3))
         : null;
 
+    /// <summary>Whether it begins as only the values of an API server do.</summary>
+    public bool HasMark => _envelope is not null || EncryptionKey is not null;
+
     private static ReadOnlySpan<byte> Magic => "k8s\0"u8;
 
     private string Kind => _envelope?[TypeField]?[2]?.Text ?? "";

@@ -123,6 +123,28 @@ public sealed class DecoderTests
         Assert.Equal("too large to show", Show(Encoding.UTF8.GetBytes($"{Head}{new string('[', 190)}\"{new string(' ', 100_000)}\"")));
     }
 
+    [Theory]
+    [InlineData("""{"kind":"Secrat","apiVersion":"v1","metadata":{},"data":{"a":"b2xk"}}""")]
+    [InlineData("""{"kind":"Secret","apiVersiom":"v1","metadata":{},"data":{"a":"b2xk"}}""")]
+    [InlineData("""{"kind":"Secret","apiVersion":"v1","metadatb":{},"data":{"a":"b2xk"}}""")]
+    [InlineData("""["kind":"Secret","apiVersion":"v1","metadata":{},"data":{"a":"b2xk"}}""")]
+    public void The_key_tells_a_damaged_Secret(string value) => Assert.Matches(
+        @"^(?s)(?!.*b2xk).*(\*\*\*|damaged)",
+        ComparedValues.Of(default, Encoding.UTF8.GetBytes(value), showsSecrets: false, "/registry/secrets/prod/db").After.ToText());
+
+    [Fact]
+    public void A_change_that_the_decoder_rounds_away_is_still_a_difference()
+    {
+        var compared = ComparedValues.Of(
+            Encoding.UTF8.GetBytes(Head + "18446744073709551616}"), Encoding.UTF8.GetBytes(Head + "18446744073709551617}"), false);
+
+        Assert.Equal($"{compared.Before.ToText()}# stored in other bytes, which read the same\n", compared.After.ToText());
+    }
+
+    [Fact]
+    public void A_noncharacter_is_escaped() =>
+        Assert.Contains("\"a\\uFFFE\\uFFFF\"", Show(Encoding.UTF8.GetBytes(Head + "\"a\ufffe\uffff\"}")), StringComparison.Ordinal);
+
     [Fact]
     public void A_comparison_masks_each_value_of_a_Secret_and_the_copy_that_apply_has_made()
     {

@@ -11,6 +11,7 @@ public sealed class PastCommandTests(PastCommandTests.Afternoon past) : IClassFi
 {
     private const string Web = "/registry/deployments/prod/web";
     private const string ImageChange = "\n-      - image: web:1\n+      - image: web:2\n";
+    private const string Widget = """{"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":"one","namespace":"z"}}""";
 
     private static readonly string[] Prod = ["/registry/", "--namespace", "prod"];
 
@@ -81,6 +82,41 @@ public sealed class PastCommandTests(PastCommandTests.Afternoon past) : IClassFi
         Assert.DoesNotMatch("uid|status|managedFields|resourceVersion|field 900", result.Output);
     }
 
+    [Theory, MemberData(nameof(Sources))]
+    public async Task A_name_that_matches_nothing_is_reported(SourceKind source)
+    {
+        string[] only = [.. Prod, "--only", "deploy/web", "--only", "deploy/wbe", "--revision", past.Noon];
+
+        CtlResult[] failed =
+        [
+            await AskAsync(source, ["diff", .. only]), await RunAsync(source, ["diff", .. only, "--to-revision", past.Evening]),
+            await RunAsync(source, ["export", .. only, "--manifests"]),
+        ];
+        var space = await AskAsync(source, "diff", "/registry/", "--namespace", "prdo", "--revision", past.Noon);
+
+        Assert.All(failed, static result => Assert.True(result is { ExitCode: not 0, Output: "" }, result.ToString()));
+        Assert.All(
+            [.. failed, await RunAsync(source, ["get", .. only])],
+            static result => Assert.Contains("here is no deployments/wbe in prod ", result.Errors, StringComparison.Ordinal));
+        Assert.True(space.ExitCode != 0 && space.Errors.Contains("no namespace prdo at either", StringComparison.Ordinal), $"{space}");
+    }
+
+    [Theory, MemberData(nameof(Sources))]
+    public async Task Changes_knows_the_short_name_of_a_custom_resource(SourceKind source) => Assert.EndsWith(
+        "CREATE widgets.example.com/one\n",
+        (await AskAsync(source, "archive", "changes", "--namespace", "z", "--only", "wd/one", "--api", "3")).Output,
+        StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Get_leaves_the_value_of_another_program_as_it_is_and_export_names_what_is_no_object()
+    {
+        var export = await RunAsync(SourceKind.Snapshot, ["export", "/registry/example.com", "--manifests"]);
+
+        Assert.Equal($"{Widget}\n", await ReadAsync(SourceKind.Snapshot, "get", "/tool/templates/z/one", "--print-value-only"));
+        Assert.Equal(4, export.ExitCode);
+        Assert.Matches("widgets/y/one: the name in its value does not fit(?s:.*)empty.*: its value is no Kubernetes object", export.Errors);
+    }
+
     [Fact]
     public async Task The_backup_has_times_and_v2_keys()
     {
@@ -129,6 +165,27 @@ public sealed class PastCommandTests(PastCommandTests.Afternoon past) : IClassFi
             "-hello\n+other\n",
             await ReadAsync(SourceKind.Snapshot, "diff", "/app/", "--revision", past.Noon, "--to-snapshot", other.SnapshotFile),
             StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Two_clusters_that_differ_only_in_one_old_value_have_a_difference()
+    {
+        using var first = new TestRegistry();
+        using var second = new TestRegistry();
+        foreach (var (cluster, value) in new[] { (first, "one"), (second, "two") })
+        {
+            await cluster.StartAsync(SourceKind.Cluster);
+            await cluster.Member.PutAsync("/app/old", value);
+            for (var key = 0; key < 120; key++)
+            {
+                await cluster.Member.PutAsync($"/app/{key}", "same");
+            }
+        }
+
+        await first.SaveSnapshotAsync();
+
+        var diff = await second.Member.RunAsync("diff", "/app/", "--snapshot", first.SnapshotFile, "--name-only");
+        Assert.Equal("UPDATE /app/old\n", diff.Output);
     }
 
     [Theory]
@@ -195,6 +252,13 @@ public sealed class PastCommandTests(PastCommandTests.Afternoon past) : IClassFi
             await Cluster.PutBytesAsync("secrets/prod/sealed", "k8s:enc:aesgcm:v1:k:2"u8.ToArray());
             await Cluster.PutBytesAsync("configmaps/prod/cut", TestObjects.Secret("cut", "new")[..^5]);
             await Cluster.DeleteAsync("secrets/prod/gone");
+            await Cluster.Member.PutAsync(
+                "/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com",
+                """{"spec":{"names":{"shortNames":["wd"]}}}""");
+            await Cluster.Member.PutAsync("/registry/example.com/widgets/z/one", Widget);
+            await Cluster.Member.PutAsync("/registry/example.com/widgets/y/one", Widget);
+            await Cluster.Member.PutAsync("/registry/example.com/widgets/z/empty", "");
+            await Cluster.Member.PutAsync("/tool/templates/z/one", Widget);
             Evening = $"{(await Cluster.Member.PutAsync("/app/motd", "\u001b[2J")).Header.Revision}";
             await Cluster.SaveSnapshotAsync();
             await Cluster.RunAsync(exitCode: 0, "archive", "list");

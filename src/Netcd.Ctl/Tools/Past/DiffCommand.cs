@@ -89,21 +89,44 @@ internal static class DiffCommand
         Invocation call, UndoSource source, NetcdV3Client? cluster, byte[] prefix, PointInTime later)
     {
         var range = call.Flags.Switch("exact") ? V3KeyRange.Of(prefix) : V3KeyRange.Prefix(prefix);
-        var (keys, start) = (await PastKeys.OfAsync(call, range, source), source.Point);
-        if (later.IsChosen && !call.Flags.IsGiven("to-snapshot"))
+        var start = source.Point;
+        using UndoSource? other = call.Flags.Text("to-snapshot") is { Length: > 0 } path
+            ? new SnapshotSource(path, call.Flags.Switch("skip-hash-check"), SourceDirectory.FilesFor(call.Console))
+            : later.IsChosen || source is ClusterSource ? null
+            : new ClusterSource(cluster!, range.Key, call.Console); // Without a second point, there is one.
+        if (other is null)
         {
             RequireOrder(start, later);
-            var changed = await source.CompareWithAsync(keys.Selection, later);
-            return new DiffPrinter(call, keys, $"at {start}", $"at {source.Point}").Print(changed);
+        }
+        else
+        {
+            await other.OpenAsync(report: null);
+            await other.MoveToAsync(later, clusterRevision: null);
         }
 
-        using UndoSource other = call.Flags.Text("to-snapshot") is { Length: > 0 } path
-            ? new SnapshotSource(path, call.Flags.Switch("skip-hash-check"), SourceDirectory.FilesFor(call.Console))
-            : new ClusterSource(cluster!, range.Key, call.Console); // Without a second point, there is one.
-        await other.OpenAsync(report: null);
-        await other.MoveToAsync(later, clusterRevision: null);
-        var differences = await KeyDifference.FindAsync(keys.Selection, start.Revision, source.ReadAsync, other.ReadAsync);
-        return new DiffPrinter(call, keys, $"at {start}", other is ClusterSource ? "now" : $"at {other.Point}").Print(differences);
+        // A restored cluster, or another one, uses the same revisions for other writes. So two sources are compared by all values.
+        var keys = await PastKeys.OfAsync(call, range, other is null ? [source] : [source, other]);
+        var differences = other is null
+            ? await source.CompareWithAsync(keys.Selection, later)
+            : KeyDifference.Between(await source.ReadAsync(keys.Selection), await other.ReadAsync(keys.Selection));
+        var second = other ?? source;
+        await RequireObjectsAsync(keys, differences, second);
+        var end = second is ClusterSource && !later.IsChosen ? "now" : $"at {second.Point}";
+        return new DiffPrinter(call, keys, $"at {start}", end).Print(differences);
+    }
+
+    /// <summary>A mistyped name must not pass for an object without a change. Such an object exists on both sides.</summary>
+    private static async Task RequireObjectsAsync(PastKeys keys, List<KeyDifference> differences, UndoSource second)
+    {
+        var found = differences.ConvertAll(static one => one.Key);
+        if (keys.FindAbsent(found) is not null)
+        {
+            found.AddRange((await second.ReadAsync(keys.Selection with { NeedsValue = static _ => false })).Select(static one => one.Key));
+            if (keys.FindAbsent(found) is { } absent)
+            {
+                throw ArchiveFlags.Error($"there is no {absent} at either point in time. {PastKeys.NameAdvice}");
+            }
+        }
     }
 
     private static Task<int> CompareV2Async(Invocation call, PointInTime later) => ArchiveSession.RunAsync(call, async session =>

@@ -40,7 +40,7 @@ internal sealed class DiffPrinter(Invocation call, PastKeys keys, string then, s
     /// <summary>Returns false if only that has changed which a diff leaves out.</summary>
     private bool Print(KeyDifference change)
     {
-        var diff = new ValueDiff(call, change.Before?.Value.Memory, change.After?.Value.Memory);
+        var diff = new ValueDiff(call, change.Key.ToStringUtf8(), change.Before?.Value.Memory, change.After?.Value.Memory);
         if (diff.IsEmpty)
         {
             return false;

@@ -28,9 +28,13 @@ internal static class ManifestExport
             {
                 Report($"{name}: it is {problem}");
             }
+            else if (decoded is null ? found is null : decoded is { Name: "", Kind: "Endpoints" or "RangeAllocation" })
+            {
+                others++; // The API server's own records, such as its leases and the ranges of its addresses.
+            }
             else if (decoded is null || found is not { } key || decoded.Name == "")
             {
-                others++;
+                Report($"{name}: {(decoded is null ? "its value is no Kubernetes object" : "the name in its value does not fit its key")}");
             }
             else if (!areNamed && (key.IsEphemeral || decoded.IsMadeByCluster || endpoints.Contains(key)))
             {

@@ -46,6 +46,11 @@ internal static class PastExport
                 }
 
                 var top = $"{V3Subtree.NameOf(V3Subtree.PrefixOf(directory))} at {source.Point}";
+                if (keys.FindAbsent(pairs.Select(static pair => pair.Key)) is { } absent)
+                {
+                    throw new CommandException(ExitCode.ServerError, $"There is no {absent} in {top}. {PastKeys.NameAdvice}.");
+                }
+
                 return pairs is []
                     ? throw new CommandException(
                         ExitCode.ServerError, $"There is no key in {top}.{(source is BackupSource ? " For v2 keys, add --api 2." : "")}")

@@ -10,6 +10,7 @@ using Netcd.Ctl.Tools.Undo.Sources;
 using Netcd.Ctl.V3.Keys;
 using Netcd.Ctl.V3.Printing;
 using Netcd.Kubernetes;
+using Netcd.Kubernetes.Showing;
 using Netcd.Server.Backup.Archive;
 using static Netcd.Client.V3.Messages.RangeRequest.Types;
 
@@ -47,14 +48,15 @@ internal static class PastGet
             {
                 var keys = await PastKeys.OfAsync(call, new V3KeyRange(request.Key, request.RangeEnd), source);
                 var needsValues = request is { KeysOnly: false, CountOnly: false } || request.SortTarget == SortTarget.Value;
-                var pairs = await source.ReadAsync(needsValues ? keys.Selection : keys.Selection with { NeedsValue = static _ => false });
-                var response = Respond(request, [.. pairs], source.Point);
+                var selection = needsValues ? keys.Selection : keys.Selection with { NeedsValue = static _ => false };
+                var pairs = (await source.ReadAsync(selection)).ToList();
+                var response = Respond(request, pairs, source.Point);
                 var report = V3KeyCommands.ReportOf(call, request, response);
                 var decodes = !output.IsHex && (!call.Flags.IsGiven("decode") || call.Flags.Switch("decode"));
                 output.Print(decodes ? report with { Simple = _ => PrintDecoded(call, output, keys, response) } : report);
-                if (response.Count == 0)
+                if ((keys.FindAbsent(pairs.Select(static pair => pair.Key)) ?? (pairs is [] ? "such key" : null)) is { } absent)
                 {
-                    call.Console.Errors.WriteLine($"There is no such key in {source.Name} at {source.Point}.");
+                    call.Console.Errors.WriteLine($"There is no {absent} in {source.Name} at {source.Point}.");
                 }
 
                 return ExitCode.Success;
@@ -95,8 +97,9 @@ internal static class PastGet
         var (valuesOnly, followsObject) = (call.Flags.Switch("print-value-only"), false);
         foreach (var (position, pair) in response.Kvs.Index())
         {
-            var decoded = new EncodedValue(pair.Value.Memory).Decode(out var problem);
-            var isObject = decoded is not null || problem is not null;
+            var value = new EncodedValue(pair.Value.Memory);
+            var decoded = value.Decode(out var problem);
+            var isObject = (decoded is not null || problem is not null) && IsOfApiServer(call, keys, pair.Key, value, decoded);
             output.Lines(position > 0 && (isObject || followsObject) ? ["---"] : []);
             followsObject = isObject;
             if (!isObject)
@@ -110,4 +113,9 @@ internal static class PastGet
             output.Lines(decoded?.ToYaml(pair.ModRevision, call.Flags.Switch("show-managed-fields")).Split('\n')[..^1] ?? []);
         }
     }
+
+    /// <summary>Other programs store JSON and compressed values too, and want them back as they are.</summary>
+    private static bool IsOfApiServer(Invocation call, PastKeys keys, ByteString key, EncodedValue value, KubernetesObject? decoded) =>
+        value.HasMark || call.Flags.Switch("decode") || keys.Registry is not null || key.Span.StartsWith("/registry/"u8)
+        || (decoded is not null && keys.Identify(key, decoded) is { IsCustom: true });
 }

@@ -16,10 +16,20 @@ namespace Netcd.Ctl.Tools.Past;
 /// <param name="Registry">The API server's keys; null without <c>--namespace</c>.</param>
 internal sealed record PastKeys(KeySelection Selection, RegistryKeys? Registry)
 {
+    public const string NameAdvice = "Check the prefix and the names, and give a custom resource as in widgets.example.com/NAME";
+
+    private string Namespace { get; init; } = "";
+
+    private List<ObjectKey> Only { get; init; } = [];
+
     /// <param name="call">The invocation.</param>
     /// <param name="range">The keys without <c>--namespace</c>. With it, the range starts at the API server's prefix.</param>
-    /// <param name="source">Has the resource definitions, which tell the short names of their kinds. Null to do without.</param>
-    public static async Task<PastKeys> OfAsync(Invocation call, V3KeyRange range, UndoSource? source)
+    /// <param name="sources">Have the resource definitions, which tell the short names of their kinds.</param>
+    public static Task<PastKeys> OfAsync(Invocation call, V3KeyRange range, params UndoSource[] sources) =>
+        OfAsync(call, range, registry => ReadDefinitionsAsync(registry, sources));
+
+    /// <summary>The same with a function that reads the definitions. It is called only for a kind that is not built in.</summary>
+    public static async Task<PastKeys> OfAsync(Invocation call, V3KeyRange range, Func<RegistryKeys, Task<List<StoredObject>>> definitions)
     {
         if (NamespaceFlags.NamespaceOf(call) is not { } space)
         {
@@ -29,11 +39,31 @@ internal sealed record PastKeys(KeySelection Selection, RegistryKeys? Registry)
         }
 
         var registry = RegistryKeys.Of(range.Key.ToByteArray());
-        var definitions = KeySelection.Of(V3KeyRange.Prefix(registry.Encode(new(ObjectKey.Definitions, Namespace: "", Name: ""))));
-        var only = await NamespaceFlags.ResolveOnlyAsync(call, space, async () => source is null ? []
-            : [.. await registry.ReadAsync(source, definitions with { Filter = key => registry.Decode(key) is not null })]);
-        return new(only is [] ? registry.SelectNamespace(space) : KeySelection.Of(only.Select(registry.Encode)), registry);
+        Task<List<StoredObject>>? read = null;
+        var only = await NamespaceFlags.ResolveOnlyAsync(call, space, () => read ??= definitions(registry));
+        var selection = only is [] ? registry.SelectNamespace(space) : KeySelection.Of(only.Select(registry.Encode));
+        return new(selection, registry) { Namespace = space.Name, Only = only };
     }
+
+    public static async Task<List<StoredObject>> ReadDefinitionsAsync(RegistryKeys registry, params UndoSource[] sources)
+    {
+        var keys = KeySelection.Of(V3KeyRange.Prefix(registry.Encode(new(ObjectKey.Definitions, Namespace: "", Name: ""))));
+        var definitions = new List<StoredObject>();
+        foreach (var source in sources)
+        {
+            definitions.AddRange(await registry.ReadAsync(source, keys with { Filter = key => registry.Decode(key) is not null }));
+        }
+
+        return [.. definitions.DistinctBy(static definition => definition.Key)];
+    }
+
+    /// <summary>Names what <c>--namespace</c> or <c>--only</c> has asked for in vain. Returns null if all has been found.</summary>
+    public string? FindAbsent(IEnumerable<ByteString> found) =>
+        Registry is null ? null
+        : Only is [] ? found.Any() ? null : $"namespace {Namespace}"
+        : Only.ExceptBy(found, Registry.Encode).Select(static one => NameOf(ByteString.Empty, one)).ToList() is [_, ..] absent
+            ? string.Join(" and no ", absent)
+            : null;
 
     /// <summary>Returns a name such as <c>deployments/web in shop</c>, or else the key. It has no control characters.</summary>
     public static string NameOf(ByteString key, ObjectKey? found) => SingleLine.Escape(

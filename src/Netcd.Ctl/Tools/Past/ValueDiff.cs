@@ -15,9 +15,9 @@ internal sealed class ValueDiff
     private readonly string? _before;
     private readonly string? _after;
 
-    public ValueDiff(Invocation call, ReadOnlyMemory<byte>? before, ReadOnlyMemory<byte>? after)
+    public ValueDiff(Invocation call, string key, ReadOnlyMemory<byte>? before, ReadOnlyMemory<byte>? after)
     {
-        Objects = ComparedValues.Of(before ?? default, after ?? default, call.Flags.Switch(PastFlags.ShowSecrets.Name));
+        Objects = ComparedValues.Of(before ?? default, after ?? default, call.Flags.Switch(PastFlags.ShowSecrets.Name), key);
         (_before, _after) = (Objects.Before.ToText() ?? TextOf(before), Objects.After.ToText() ?? TextOf(after));
         if (IsObject || before is not { } old || after is not { } now)
         {

@@ -40,10 +40,30 @@ internal sealed class ChangesCommand
 
         var prefix = ArgumentBytes.Encode(
             hasNamespace && call.Arguments is [] ? "/registry/" : call.Argument(index: 0, "a key or a prefix is required"));
-        var keys = await PastKeys.OfAsync(call, V3KeyRange.Prefix(prefix), source: null);
-        var command = new ChangesCommand(call, keys.Registry is { } registry ? ArgumentBytes.Encode(registry.Prefix) : prefix, keys);
+        var keys = await PastKeys.OfAsync(call, V3KeyRange.Prefix(prefix), registry => ReadDefinitionsAsync(call, prefix, registry));
+        var command = new ChangesCommand(call, keys.Registry is { } found ? ArgumentBytes.Encode(found.Prefix) : prefix, keys);
         UndoFlags.RequireSourceOfApi(call);
         return await (UndoSource.NamesBackup(call) ? command.ListBackupAsync() : command.ListRevisionsAsync());
+    }
+
+    /// <summary>Reads the resource definitions at the end of the source.</summary>
+    private static async Task<List<StoredObject>> ReadDefinitionsAsync(Invocation call, byte[] prefix, RegistryKeys registry)
+    {
+        List<StoredObject> definitions = [];
+        using var client = UndoSource.NamesCopy(call) ? null : V3Clients.Open(call);
+        try
+        {
+            await PastFlags.ReadAsync(call, client, prefix, new PointInTime(), async source =>
+            {
+                definitions = await PastKeys.ReadDefinitionsAsync(registry, source);
+                return ExitCode.Success;
+            });
+            return definitions;
+        }
+        catch (NetcdV3Exception problem)
+        {
+            throw V3Clients.ErrorOf(problem);
+        }
     }
 
     private async Task<int> ListRevisionsAsync()
@@ -118,8 +138,8 @@ internal sealed class ChangesCommand
     private ListedChange Describe(PastChange change) => new(ArgumentBytes.Decode(change.Pair.Key.Span), change.IsDeletion)
     {
         OfObject = _registry is null ? null : ObjectChange.Of(_registry, change),
-        Diff = !ShowsDiffs ? null
-            : new ValueDiff(_call, change.Previous?.Value.Memory, (change.IsDeletion ? null : change.Pair)?.Value.Memory),
+        Diff = !ShowsDiffs ? null : new ValueDiff(
+            _call, change.Pair.Key.ToStringUtf8(), change.Previous?.Value.Memory, (change.IsDeletion ? null : change.Pair)?.Value.Memory),
     };
 
     private IEnumerable<ListedChange> ReadV2(ArchiveReplay replay, PointInTime until)
@@ -140,7 +160,7 @@ internal sealed class ChangesCommand
                 {
                     yield return new(ArgumentBytes.Decode(node.Path.Span[KeySpaces.Client.Span.Length..]), IsDeletion: now is null)
                     {
-                        Diff = ShowsDiffs ? new ValueDiff(_call, old?.Value?.AsMemory(), now?.Value?.AsMemory()) : null,
+                        Diff = ShowsDiffs ? new ValueDiff(_call, key: "", old?.Value?.AsMemory(), now?.Value?.AsMemory()) : null,
                     };
                 }
 

@@ -69,11 +69,11 @@ internal sealed class UndoReport(Invocation call)
         }
 
         var values = new[] { present, wanted }.OfType<byte[]>().ToList();
-        var diff = new ValueDiff(call, present?.AsMemory(), wanted?.AsMemory());
+        var diff = new ValueDiff(call, key, present?.AsMemory(), wanted?.AsMemory());
         var needsDiff = sign == '~'
             && (diff.IsObject || values.Exists(static one => one.Length > ValueCharsMax || one.Contains((byte)'\n')));
         var detail = sign == '~' && present.AsSpan().SequenceEqual(wanted) ? ": its TTL or lease"
-            : needsDiff && diff.IsEmpty ? ": its managedFields or its encoding"
+            : needsDiff && diff.IsEmpty ? ": its managedFields"
             : needsDiff || diff.IsObject ? ""
             : $": {string.Join(" -> ", values.Select(Shorten))}";
         Print(sign, action, key, detail);

@@ -9,35 +9,50 @@ public sealed record ComparedValues(ComparedValues.Side Before, ComparedValues.S
 
     private static readonly string[] PublicFields = ["apiVersion", "kind", "metadata", "type", "immutable"];
 
-    /// <summary>An absent value is an empty one.</summary>
-    public static ComparedValues Of(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after, bool showsSecrets)
+    /// <summary>An absent value is an empty one. The key, if it is known, tells a Secret whose value is damaged.</summary>
+    public static ComparedValues Of(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after, bool showsSecrets, string key = "")
     {
-        var (old, now) = (Read(before), Read(after));
-        if (old.Problem is not null && old.Problem == now.Problem && !before.Span.SequenceEqual(after.Span))
+        var isSecret = !showsSecrets && key.Split('/') is [_, .., "secrets", _, _];
+        var (old, now) = (Read(before, isSecret), Read(after, isSecret));
+        if (!before.Span.SequenceEqual(after.Span))
         {
-            return new(old with { Problem = $"{old.Problem} (before)" }, now with { Problem = $"{now.Problem} (after)" });
+            if (old.Problem is not null && old.Problem == now.Problem)
+            {
+                return new(old with { Problem = $"{old.Problem} (before)" }, now with { Problem = $"{now.Problem} (after)" });
+            }
+
+            if (old.Decoded is not null && JsonNode.DeepEquals(old.Decoded.Tree, now.Decoded?.Tree))
+            {
+                now = now with { Note = "# stored in other bytes, which read the same\n" };
+            }
         }
 
+        old.Decoded?.Metadata?.Remove("managedFields");
+        now.Decoded?.Metadata?.Remove("managedFields");
         if (!showsSecrets)
         {
-            MaskSecrets(SecretsOf(old.Decoded), SecretsOf(now.Decoded));
+            MaskSecrets(SecretsOf(old.Decoded, isSecret), SecretsOf(now.Decoded, isSecret));
         }
 
         return new(old, now);
     }
 
-    private static Side Read(ReadOnlyMemory<byte> value)
+    private static Side Read(ReadOnlyMemory<byte> value, bool hasKeyOfSecret)
     {
         var decoded = new EncodedValue(value).Decode(out var problem);
-        decoded?.Metadata?.Remove("managedFields");
+        if (hasKeyOfSecret && decoded is null && (value.Span.IndexOf("Secret"u8) >= 0 || value.Span.IndexOf("apiVersion"u8) >= 0))
+        {
+            problem ??= "damaged: no valid Secret";
+        }
+
         return new(decoded, problem is null ? null : $"{problem}, {value.Length} bytes");
     }
 
     /// <summary>Finds the fields that are secret, by their paths. <c>kubectl apply</c> copies the values into an annotation.</summary>
-    private static Dictionary<(string Part, string Name), JsonObject> SecretsOf(KubernetesObject? secret)
+    private static Dictionary<(string Part, string Name), JsonObject> SecretsOf(KubernetesObject? secret, bool hasKeyOfSecret)
     {
         var parents = new Dictionary<(string, string), JsonObject>();
-        if (secret?.Is("v1", "Secret") != true)
+        if (secret is null || !(hasKeyOfSecret || secret.Is("v1", "Secret")))
         {
             return parents;
         }
@@ -83,7 +98,11 @@ public sealed record ComparedValues(ComparedValues.Side Before, ComparedValues.S
     /// <param name="Problem">Describes an object that cannot be shown.</param>
     public sealed record Side(KubernetesObject? Decoded, string? Problem)
     {
+        /// <summary>A comment that follows the object.</summary>
+        public string Note { get; init; } = "";
+
         /// <summary>Returns the lines to compare; null if the value is no Kubernetes object.</summary>
-        public string? ToText() => Decoded is not null ? KubectlYaml.Write(Decoded.Tree) : Problem is null ? null : $"# {Problem}\n";
+        public string? ToText() =>
+            Decoded is not null ? KubectlYaml.Write(Decoded.Tree) + Note : Problem is null ? null : $"# {Problem}\n";
     }
 }

@@ -54,7 +54,7 @@ internal static partial class GoYaml
         return (digits == "" ? 0 : double.Parse(digits, CultureInfo.InvariantCulture), digits.Length);
     }
 
-    [GeneratedRegex(@"[\p{Cc}\p{Cs}\u2028\u2029\ufeff-[\n]]| \n|^\n\z")]
+    [GeneratedRegex(@"[\p{Cc}\p{Cs}\u2028\u2029\ufeff\ufffe\uffff-[\n]]| \n|^\n\z")]
     private static partial Regex NeedsEscapes();
 
     [GeneratedRegex("""^([ #,\[\]{}&*!|>'"%@`]|[-?]( |$)|---|\.\.\.)|:( |$)| #| $""")]

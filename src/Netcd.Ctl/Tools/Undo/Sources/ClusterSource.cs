@@ -7,6 +7,7 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.Tools.Archive;
+using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Undo.Sources;
 
@@ -75,6 +76,23 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
         {
             throw CompactedMeanwhile();
         }
+    }
+
+    /// <summary>Reads only the values whose revisions differ. Only within one history do equal revisions mean equal values.</summary>
+    public override async Task<List<KeyDifference>> CompareWithAsync(KeySelection keys, PointInTime later)
+    {
+        var start = Point;
+        await MoveToAsync(later, clusterRevision: null);
+        var end = Point;
+        var revisions = (await ReadAsync(keys with { NeedsValue = static _ => false }))
+            .ToDictionary(static pair => pair.Key, static pair => pair.ModRevision);
+        await MoveToAsync(start);
+        var before = (await ReadAsync(keys with { NeedsValue = HasChanged })).Where(HasChanged).ToList();
+        await MoveToAsync(end);
+        var written = revisions.Where(key => key.Value > start.Revision).Select(static key => key.Key);
+        return KeyDifference.Between(before, await ReadAsync(KeySelection.Of(written)));
+
+        bool HasChanged(KeyValue old) => revisions.GetValueOrDefault(old.Key) != old.ModRevision;
     }
 
     public override long? TtlOf(long lease) => null;

@@ -112,19 +112,7 @@ internal abstract class UndoSource : IDisposable
     public abstract Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys);
 
     /// <summary>Returns the keys that differ at a later point in time, and goes there.</summary>
-    public virtual async Task<List<KeyDifference>> CompareWithAsync(KeySelection keys, PointInTime later)
-    {
-        var start = Point;
-        await MoveToAsync(later, clusterRevision: null);
-        var end = Point;
-        return await KeyDifference.FindAsync(keys, start.Revision, some => ReadAtAsync(start, some), some => ReadAtAsync(end, some));
-
-        async Task<IEnumerable<KeyValue>> ReadAtAsync(UndoPoint point, KeySelection some)
-        {
-            await MoveToAsync(point);
-            return await ReadAsync(some);
-        }
-    }
+    public abstract Task<List<KeyDifference>> CompareWithAsync(KeySelection keys, PointInTime later);
 
     /// <summary>Counts the keys in a range, if that needs no reading of them. Otherwise returns null.</summary>
     public virtual long? Count(V3KeyRange range) => null;

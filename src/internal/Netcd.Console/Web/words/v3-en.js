@@ -59,7 +59,7 @@ export default {
   form_base64: 'Base64',
   binaryValue: 'binary, {size}',
   cborObject: 'Kubernetes object in CBOR',
-  onlyManagedFields: 'The objects differ only in their managedFields or their encoding.',
+  onlyManagedFields: 'The objects differ only in their managedFields.',
   encryptedObject: 'Kubernetes object, encrypted at rest',
   kubernetesEdit: 'This is a Kubernetes object. Saving it here bypasses the API server and its validation.',
   encoding: 'Encoding',

@@ -56,7 +56,7 @@ export default {
   form_base64: 'Base64',
   binaryValue: '二进制，{size}',
   cborObject: 'CBOR 格式的 Kubernetes 对象',
-  onlyManagedFields: '两个对象只有 managedFields 或编码不同。',
+  onlyManagedFields: '两个对象只有 managedFields 不同。',
   encryptedObject: '已静态加密的 Kubernetes 对象',
   kubernetesEdit: '这是 Kubernetes 对象。在此保存会绕过 API 服务器及其校验。',
   encoding: '编码',

@@ -50,8 +50,7 @@ public sealed class V3RestoreAndRenameTests(BrowserFixture browser)
         async Task OpenRestoreOfDeletedKeyAsync()
         {
             await session.ExpectTextAsync("This key was deleted");
-            await session.Main.GetByRole(AriaRole.Link, new() { Name = "View at revision" }).ClickAsync();
-            await session.Main.GetByRole(AriaRole.Button, new() { Name = "Restore revision" }).ClickAsync();
+            await session.Main.Locator("details[open]").GetByRole(AriaRole.Button, new() { Name = "Restore revision" }).ClickAsync();
             await session.ExpectTextAsync("The key does not exist now.");
         }
     });

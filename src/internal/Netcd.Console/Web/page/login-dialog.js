@@ -19,7 +19,9 @@ export function askForLogin(api, ondone) {
     act: async (data) => {
       const [name, password] = [textOf(data, 'name'), textOf(data, 'password')];
       const [isV2On, isV3On] = await Promise.all([isOn().catch(() => false), isAuthEnabled()]);
-      if (await (isV2On && (api === 'v2' || !isV3On) ? checkPassword : authenticate)(name, password) === false) {
+      if (!isV2On || (api !== 'v2' && isV3On)) {
+        await authenticate(name, password);
+      } else if (!await checkPassword(name, password)) {
         notify(t('loginUnchecked', { user: name }));
       }
       logIn(name, password);

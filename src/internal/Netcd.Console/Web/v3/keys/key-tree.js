@@ -105,7 +105,9 @@ export class KeyTree {
 
   /** Reads the next rows of a folder. A failure stays with the folder until it is opened again. @param {KeyNode} folder */
   loadMore(folder, isToEnd = false) {
-    return folder.loading ??= this.#readRows(folder, isToEnd ? longPageSize : pageSize).catch((error) => { folder.error = error; }).finally(() => {
+    return folder.loading ??= this.#readRows(folder, isToEnd ? longPageSize : pageSize).catch((error) => {
+      folder.error = error;
+    }).finally(() => {
       [folder.loading, folder.buffered] = [null, []];
       this.pendingPages--;
       this.#invalidate();

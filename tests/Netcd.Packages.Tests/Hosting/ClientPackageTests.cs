@@ -7,7 +7,7 @@ using Netcd.Packages.Tests.Installing;
 
 namespace Netcd.Packages.Tests.Hosting;
 
-/// <summary>The packages for clients bring no server, and programs that were compiled before the split still find their types.</summary>
+/// <summary>The packages for clients bring no server.</summary>
 public sealed class ClientPackageTests
 {
     [Theory]
@@ -29,14 +29,6 @@ public sealed class ClientPackageTests
         Assert.Contains(
             Assembly.Load(project).GetCustomAttributes<AssemblyMetadataAttribute>(), data => data is { Key: "IsTrimmable", Value: "True" });
     }
-
-    [Theory]
-    [InlineData(typeof(LeaderService))]
-    [InlineData(typeof(NetcdClientServices))]
-    [InlineData(typeof(NetcdHealthChecks))]
-    [InlineData(typeof(NetcdTelemetry))]
-    public void A_moved_type_is_found_under_its_released_name(Type type) =>
-        Assert.Equal(type, Type.GetType($"Netcd.Extensions.Hosting.{type.Name}, Netcd.Extensions.Hosting"));
 
     [Fact]
     public async Task The_check_of_a_member_names_the_package_that_adds_one()

@@ -39,6 +39,34 @@ public class GoJsonWriterTests
     }
 
     [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_mixed_text_is_measured_and_written_as_its_pieces_are_wherever_slices_and_buffers_end(int seed)
+    {
+        var random = new Random(seed);
+        var all = Strings.Select(static row => (Text: (byte[])row[0], Json: (string)row[1])).ToArray();
+        for (var round = 0; round < 300; round++)
+        {
+            var pieces = random.GetItems(random.GetItems(all, random.Next(1, 5)), random.Next(200));
+            byte[] text = [.. pieces.SelectMany(static piece => piece.Text)];
+            var output = new ArrayBufferWriter<byte>(random.Next(1, 1000));
+            var json = new GoJsonWriter(output);
+
+            for (var read = 0; read < text.Length;)
+            {
+                var (before, bytesMax) = (json.BytesWritten, random.Next(6, 600));
+                read += json.PartOfText(text.AsSpan(read), bytesMax);
+                Assert.InRange(json.BytesWritten - before, 1, bytesMax);
+            }
+
+            json.Flush();
+            Assert.Equal(Encoding.UTF8.GetBytes(string.Concat(pieces.Select(static piece => piece.Json))), output.WrittenSpan);
+            Assert.Equal(output.WrittenCount, GoJsonWriter.MeasureText(text));
+        }
+    }
+
+    [Theory]
     [InlineData("abc", 3, "abc", false)]
     [InlineData("abcd", 3, "abc", true)]
     [InlineData("ab\nc", 7, "ab", true)] // An escape may take six bytes.

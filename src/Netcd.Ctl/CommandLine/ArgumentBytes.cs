@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using System.Text.Unicode;
 
 namespace Netcd.Ctl.CommandLine;
 
@@ -33,22 +34,21 @@ internal static class ArgumentBytes
 
     public static byte[] Encode(string text)
     {
-        var bytes = new ArrayBufferWriter<byte>();
-        var rest = text.AsSpan();
-        while (!rest.IsEmpty)
+        var bytes = new byte[Encoding.UTF8.GetByteCount(text)]; // It counts three for a lone surrogate.
+        var length = 0;
+        for (var rest = text.AsSpan(); !rest.IsEmpty;)
         {
-            if (Rune.DecodeFromUtf16(rest, out var rune, out var length) == OperationStatus.Done)
+            var status = Utf8.FromUtf16(rest, bytes.AsSpan(length), out var read, out var written, replaceInvalidSequences: false);
+            length += written;
+            if (status == OperationStatus.InvalidData)
             {
-                bytes.Advance(rune.EncodeToUtf8(bytes.GetSpan(4)));
-            }
-            else
-            {
-                bytes.Write([(byte)(rest[0] - SurrogateBase)]);
+                bytes[length++] = (byte)(rest[read++] - SurrogateBase);
             }
 
-            rest = rest[length..];
+            rest = rest[read..];
         }
 
-        return bytes.WrittenSpan.ToArray();
+        Array.Resize(ref bytes, length);
+        return bytes;
     }
 }

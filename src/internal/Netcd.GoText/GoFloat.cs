@@ -34,9 +34,9 @@ public static class GoFloat
             return value > 0 ? "+Inf" : "-Inf";
         }
 
-        if (value == 0)
+        if (double.IsInteger(value) && Math.Abs(value) < 1e6)
         {
-            return "0";
+            return ((int)value).ToString(CultureInfo.InvariantCulture);
         }
 
         var (digits, exponent) = ShortestDigits(Math.Abs(value));

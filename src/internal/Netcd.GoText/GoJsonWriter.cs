@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Buffers.Text;
+using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
 using System.Text;
 using System.Text.Unicode;
 
@@ -15,14 +17,16 @@ public ref struct GoJsonWriter(IBufferWriter<byte> output)
     private const int ChunkBytes = 256;
     private const int NumberBytesMax = 20;
     private const int EscapeBytesMax = 6;
+    private const int BlockBytes = 16;
 
     // Bytes that need no escaping: ASCII except quotes, backslash, control characters and HTML metacharacters.
     private static readonly SearchValues<byte> SafeBytes = SearchValues.Create(
         " !#$%'()*+,-./0123456789:;=?@ABCDEFGHIJKLMNOPQRSTUVWXYZ[]^_`abcdefghijklmnopqrstuvwxyz{|}~\u007f"u8);
 
-    // The other ASCII bytes, without the frequent quotes and newlines.
-    private static readonly SearchValues<byte> RareEscapes = SearchValues.Create(
-        "\0\x01\x02\x03\x04\x05\x06\a\b\t\v\f\r\x0e\x0f\x10\x11\x12\x13\x14\x15\x16\x17\x18\x19\x1a\e\x1c\x1d\x1e\x1f&<>\\"u8);
+    private static readonly SearchValues<byte> RareEscapes = SearchValues.Create(RareEscapeBytes);
+
+    // The ASCII bytes that need an escape, and the first byte of U+2028 and U+2029.
+    private static readonly SearchValues<byte> EscapeStarts = SearchValues.Create([.. RareEscapeBytes, .. "\"\\\n"u8, 0xe2]);
 
     private Span<byte> _buffer;
     private int _used;
@@ -30,6 +34,10 @@ public ref struct GoJsonWriter(IBufferWriter<byte> output)
 
     /// <summary>The number of bytes written, including those not yet committed to the output.</summary>
     public readonly long BytesWritten => _committed + _used;
+
+    /// <summary>The ASCII bytes that need an escape, without the frequent quotes, backslashes and newlines.</summary>
+    private static ReadOnlySpan<byte> RareEscapeBytes =>
+        "\0\x01\x02\x03\x04\x05\x06\a\b\t\v\f\r\x0e\x0f\x10\x11\x12\x13\x14\x15\x16\x17\x18\x19\x1a\e\x1c\x1d\x1e\x1f&<>"u8;
 
     /// <summary>Returns how many bytes <see cref="Text"/> writes between the quotes. Much faster than writing them.</summary>
     public static long MeasureText(ReadOnlySpan<byte> text)
@@ -39,10 +47,10 @@ public ref struct GoJsonWriter(IBufferWriter<byte> output)
             return text.Length;
         }
 
-        var bytes = (long)text.Length + text.Count((byte)'"') + text.Count((byte)'\n');
+        var bytes = (long)text.Length + text.Count((byte)'"') + text.Count((byte)'\\') + text.Count((byte)'\n');
         for (var rest = text; rest.IndexOfAny(RareEscapes) is >= 0 and var at; rest = rest[(at + 1)..])
         {
-            bytes += rest[at] is (byte)'\\' or (byte)'\r' or (byte)'\t' ? 1 : EscapeBytesMax - 1;
+            bytes += rest[at] is (byte)'\r' or (byte)'\t' ? 1 : EscapeBytesMax - 1;
         }
 
         if (Ascii.IsValid(text))
@@ -121,7 +129,7 @@ public ref struct GoJsonWriter(IBufferWriter<byte> output)
             }
 
             var before = BytesWritten;
-            text = text[(text[0] < 0x80 ? Escape(text[0]) : MultiByteRune(text))..];
+            text = text[Escape(text, left)..];
             left -= BytesWritten - before;
         }
 
@@ -182,57 +190,84 @@ public ref struct GoJsonWriter(IBufferWriter<byte> output)
         _used += text.Length;
     }
 
-    // This and the next method return the number of input bytes consumed.
-    private int Escape(byte special)
+    /// <summary>Writes a character that is not safe, and what follows it as far as the buffer takes it.</summary>
+    /// <remarks>In JSON or YAML, every few bytes need an escape. A search and a copy for each would cost several times as much.</remarks>
+    /// <returns>The number of input bytes consumed.</returns>
+    private int Escape(scoped ReadOnlySpan<byte> text, long bytesMax)
     {
-        switch (special)
+        Reserve(EscapeBytesMax);
+        var room = _buffer.Slice(_used, (int)Math.Min(_buffer.Length - _used, bytesMax));
+        var (read, written) = text[0] < 0x80 ? (1, EscapeAscii(text[0], room)) : WriteNonAscii(text, room);
+        while (text.Length - read >= 2 * BlockBytes && room.Length - written >= BlockBytes * (EscapeBytesMax + 1))
         {
-            case (byte)'"':
-                Raw("\\\""u8);
-                break;
-            case (byte)'\\':
-                Raw("\\\\"u8);
-                break;
-            case (byte)'\n':
-                Raw("\\n"u8);
-                break;
-            case (byte)'\r':
-                Raw("\\r"u8);
-                break;
-            case (byte)'\t':
-                Raw("\\t"u8);
-                break;
-            default:
-                Raw("\\u00"u8);
-                Raw([HexDigit(special >> 4), HexDigit(special & 0xf)]);
-                break;
+            if (text[read] >= 0x80)
+            {
+                var (consumed, count) = WriteNonAscii(text[read..], room[written..]);
+                (read, written) = (read + consumed, written + count);
+                continue;
+            }
+
+            // Each copy is of a whole block, and what follows the safe bytes is then overwritten.
+            var (start, others) = (read, FindUnsafe(Vector128.Create(text[read..])) | (1u << BlockBytes));
+            for (; ; others &= others - 1)
+            {
+                var end = start + BitOperations.TrailingZeroCount(others);
+                Vector128.Create(text[read..]).CopyTo(room[written..]);
+                (read, written) = (end, written + end - read);
+                if (end == start + BlockBytes || text[end] >= 0x80)
+                {
+                    break;
+                }
+
+                written += EscapeAscii(text[read++], room[written..]);
+            }
         }
 
-        return 1;
+        _used += written;
+        return read;
     }
 
-    private int MultiByteRune(scoped ReadOnlySpan<byte> text)
+    /// <summary>Returns a bit for each byte that is none of the <see cref="SafeBytes"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static uint FindUnsafe(Vector128<byte> bytes)
     {
-        if (Rune.DecodeFromUtf8(text, out var rune, out var bytes) != OperationStatus.Done)
+        var others = Vector128.LessThan(bytes.AsSByte(), Vector128.Create((sbyte)' ')).AsByte()
+            | Vector128.Equals(bytes, Vector128.Create((byte)'"')) | Vector128.Equals(bytes, Vector128.Create((byte)'\\'))
+            | Vector128.Equals(bytes, Vector128.Create((byte)'<')) | Vector128.Equals(bytes, Vector128.Create((byte)'>'))
+            | Vector128.Equals(bytes, Vector128.Create((byte)'&'));
+        return others.ExtractMostSignificantBits();
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int EscapeAscii(byte special, Span<byte> room)
+    {
+        var letter = (char)special switch { '"' or '\\' => (char)special, '\n' => 'n', '\r' => 'r', '\t' => 't', _ => 'u' };
+        (room[0], room[1]) = ((byte)'\\', (byte)letter);
+        if (letter != 'u')
         {
-            Raw("\\ufffd"u8);
-            return 1; // Go replaces byte by byte.
+            return 2;
         }
 
-        switch (rune.Value)
+        (room[2], room[3], room[4], room[5]) = ((byte)'0', (byte)'0', HexDigit(special >> 4), HexDigit(special & 0xf));
+        return EscapeBytesMax;
+    }
+
+    /// <summary>Copies valid text up to the next character that may need an escape, or writes the first character.</summary>
+    private static (int Read, int Written) WriteNonAscii(ReadOnlySpan<byte> text, Span<byte> room)
+    {
+        var isValid = Rune.DecodeFromUtf8(text, out var rune, out var bytes) == OperationStatus.Done;
+        if (!isValid || rune.Value is 0x2028 or 0x2029)
         {
-            case 0x2028:
-                Raw("\\u2028"u8);
-                break;
-            case 0x2029:
-                Raw("\\u2029"u8);
-                break;
-            default:
-                Raw(text[..bytes]);
-                break;
+            (!isValid ? "\\ufffd"u8 : rune.Value == 0x2028 ? "\\u2028"u8 : "\\u2029"u8).CopyTo(room);
+            return (isValid ? bytes : 1, EscapeBytesMax); // Go replaces byte by byte.
         }
 
-        return bytes;
+        var rest = text[bytes..Math.Max(bytes, Math.Min(Math.Min(text.Length, ChunkBytes), room.Length - EscapeBytesMax))];
+        rest = rest.IndexOfAny(EscapeStarts) is >= 0 and var end ? rest[..end] : rest;
+        Utf8.ToUtf16(rest, stackalloc char[ChunkBytes], out var validBytes, out _, replaceInvalidSequences: false);
+        bytes += validBytes;
+        text[..bytes].CopyTo(room);
+        return (bytes, bytes);
     }
 
     private void Reserve(int bytes)

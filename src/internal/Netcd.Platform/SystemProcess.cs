@@ -26,6 +26,13 @@ public abstract class SystemProcess
     /// <summary>Returns the number of open descriptors or handles, or 0 if it is unknown.</summary>
     public abstract long CountOpenFiles();
 
+    /// <summary>Returns the size of the address space.</summary>
+    public virtual long MeasureVirtualBytes()
+    {
+        using var process = Process.GetCurrentProcess();
+        return process.VirtualMemorySize64;
+    }
+
     /// <summary>Returns what libraries such as OpenSSL have allocated and not freed, or 0 if it is unknown.</summary>
     public virtual long CountNativeBytes() => 0;
 

@@ -76,6 +76,25 @@ public sealed class V3CommandTests(V3CtlServer server) : IClassFixture<V3CtlServ
     }
 
     [Fact]
+    public async Task A_mirror_copies_many_small_keys_and_large_ones_between_them()
+    {
+        foreach (var numbers in Enumerable.Range(0, 300).Chunk(100))
+        {
+            await server.RunAsync("netcdctl txn", $"\n{string.Concat(numbers.Select(number => $"put many/{number} v{number}\n"))}\n\n");
+        }
+
+        await PutAsync("many/250", new string('a', 1_000_000));
+        await PutAsync("many/251", new string('b', 1_000_000));
+
+        using var mirror = server.Start($"make-mirror --prefix many/ --dest-prefix copied/ {server.Url}");
+
+        await UntilKeysAsync("copied/", count: 300);
+        Assert.Equal(
+            (await server.RunAsync("netcdctl get many/ --prefix --print-value-only")).Output,
+            (await server.RunAsync("netcdctl get copied/ --prefix --print-value-only --sort-by MODIFY")).Output);
+    }
+
+    [Fact]
     public async Task A_mirror_follows_a_transaction_that_deletes_all_keys_and_puts_one_back()
     {
         await PutAsync("zz/back", "old");

@@ -12,7 +12,7 @@ internal sealed class RandomMvccRequests(SeededRandom random)
     // Includes keys that are prefixes of others, and bytes that are not valid text.
     private static readonly string[] Keys = ["a", "aa", "ab", "b", "b\0", "c", "\xff", "\xff\xff"];
     private static readonly string[] Ends = ["", "", "\0", "b", "c", "\xff"];
-    private static readonly string[] Values = ["", "1", "2", "\xff"];
+    private static readonly string[] Values = ["", "1", "1\0", "2", "\xff", "12345678", "12345678a", "12345678\xff"];
 
     public const int Leases = 4;
 

@@ -11,6 +11,8 @@ internal sealed class FakeHeap : IHeap
 
     public long CommittedBytes { get; set; }
 
+    public long EmptyBytes { get; set; }
+
     public long LimitBytes { get; init; }
 
     public int Collections { get; set; }
@@ -22,6 +24,8 @@ internal sealed class FakeHeap : IHeap
     /// <summary>Gives a full collection its result. Without it, the collection never ends.</summary>
     public Action? OnFullCollection { get; set; }
 
+    public Action? OnYoungCollection { get; set; }
+
     public long MeasureLimit() => LimitBytes;
 
     public void Collect(CollectionKind kind)
@@ -32,6 +36,10 @@ internal sealed class FakeHeap : IHeap
         {
             LastFull = LastFull with { Number = Math.Max(LastFull.Number + 1, Collections) };
             OnFullCollection();
+        }
+        else if (kind is CollectionKind.Youngest or CollectionKind.Young)
+        {
+            OnYoungCollection?.Invoke();
         }
     }
 }

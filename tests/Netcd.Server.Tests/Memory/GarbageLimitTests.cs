@@ -6,14 +6,14 @@ public sealed class GarbageLimitTests
 {
     private const long MiB = MemoryBudget.MiB;
 
-    private readonly FakeHeap _heap = new() { LastFull = new() { FreeBytes = 200 * MiB } };
+    private readonly FakeHeap _heap = new() { EmptyBytes = 200 * MiB };
     private readonly HeapMonitor _monitor;
     private long _freedPerCollection = 50 * MiB;
 
     public GarbageLimitTests()
     {
         _monitor = new HeapMonitor(_heap, ownsProcess: true, TimeProvider.System);
-        _heap.OnFullCollection = () => _heap.LastFull = _heap.LastFull with { FreeBytes = _heap.LastFull.FreeBytes - _freedPerCollection };
+        _heap.OnFullCollection = () => _heap.EmptyBytes -= _freedPerCollection;
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class GarbageLimitTests
     {
         Assert.Equal(4, Pass(storeBytes: 500 * MiB));
 
-        _heap.LastFull = _heap.LastFull with { FreeBytes = 100 * MiB };
+        _heap.EmptyBytes = 100 * MiB;
         Assert.Equal(4, Pass(storeBytes: 500 * MiB));
         Assert.Equal(6, Pass(storeBytes: MiB));
     }
@@ -79,9 +79,29 @@ public sealed class GarbageLimitTests
     {
         _freedPerCollection = 0;
 
-        Assert.Equal(30, Pass(storeBytes: 500 * MiB));
+        Assert.Equal(8, Pass(storeBytes: 500 * MiB));
     }
 
+    [Fact]
+    public void Gaps_between_live_objects_get_one_collection_since_no_further_one_could_return_them()
+    {
+        (_heap.EmptyBytes, _heap.LastFull) = (0, new() { FreeBytes = 200 * MiB });
+
+        Pass(storeBytes: 500 * MiB);
+
+        Assert.Equal([CollectionKind.Background], _heap.Started);
+    }
+
+    [Fact]
+    public void Regions_that_young_collections_return_need_no_second_full_one()
+    {
+        _heap.OnYoungCollection = () => _heap.EmptyBytes = _heap.Collections > 20 ? 0 : _heap.EmptyBytes;
+
+        Assert.Equal(1, Pass(storeBytes: 500 * MiB));
+        Assert.Equal(0, _heap.EmptyBytes);
+    }
+
+    /// <returns>The full collections so far.</returns>
     private int Pass(long storeBytes, long allocatedPerTick = 0)
     {
         for (var tick = 0; tick < 100; tick++)
@@ -90,6 +110,6 @@ public sealed class GarbageLimitTests
             _monitor.Tick(storeBytes, applied: 0, TimeSpan.FromSeconds(1));
         }
 
-        return _heap.Collections;
+        return _heap.Started.Count(static kind => kind == CollectionKind.Background);
     }
 }

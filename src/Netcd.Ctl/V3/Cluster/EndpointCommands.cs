@@ -80,8 +80,8 @@ internal static class EndpointCommands
                 output.Field("Error", one.Error);
                 output.Line("");
             }),
-            Json = () => GoJsonObject.ArrayOf(all.Select(one => new GoJsonObject().Text("endpoint", one.Endpoint)
-                .Raw("health", V3Output.Bool(one.IsHealthy)).Raw("took", GoJsonObject.Quote(one.Took)).Text("error", one.Error))),
+            Json = () => all.Select(one => new GoJsonObject().Text("endpoint", one.Endpoint)
+                .Always("health", one.IsHealthy).Always("took", one.Took).Text("error", one.Error)),
         });
         return all.All(one => one.IsHealthy) ? ExitCode.Success : throw V3Exit.Error(V3Exit.Failure, "unhealthy cluster");
     }

@@ -36,8 +36,7 @@ internal static class EndpointReports
         return V3Report.OfTable(table) with
         {
             Fields = output => all.ForEach(one => PrintFields(output, one.Endpoint, one.Response, isWide)),
-            Json = () => GoJsonObject.ArrayOf(
-                all.Select(one => new GoJsonObject().Text("Endpoint", one.Endpoint).Object("Status", JsonOf(one.Response)))),
+            Json = () => all.Select(one => new GoJsonObject().Text("Endpoint", one.Endpoint).Object("Status", JsonOf(one.Response))),
         };
     }
 
@@ -61,10 +60,10 @@ internal static class EndpointReports
 
                 output.Line("");
             }),
-            Json = () => GoJsonObject.ArrayOf(all.Select(one => new GoJsonObject().Text("Endpoint", one.Endpoint).Object(
+            Json = () => all.Select(one => new GoJsonObject().Text("Endpoint", one.Endpoint).Object(
                 "HashKV",
                 V3Report.JsonWith(one.Response.Header).Number("hash", one.Response.Hash)
-                    .Number("compact_revision", one.Response.CompactRevision).Number("hash_revision", one.Response.HashRevision)))),
+                    .Number("compact_revision", one.Response.CompactRevision).Number("hash_revision", one.Response.HashRevision))),
         };
 
         string[] Shown(params string[] cells) => isWide ? cells : cells[..^1];
@@ -107,7 +106,7 @@ internal static class EndpointReports
     private static GoJsonObject JsonOf(StatusResponse status) => V3Report.JsonWith(status.Header)
         .Text("version", status.Version).Number("dbSize", status.DbSize).Number("leader", status.Leader)
         .Number("raftIndex", status.RaftIndex).Number("raftTerm", status.RaftTerm).Number("raftAppliedIndex", status.RaftAppliedIndex)
-        .List("errors", status.Errors.Select(GoJsonObject.Quote)).Number("dbSizeInUse", status.DbSizeInUse)
+        .List("errors", status.Errors).Number("dbSizeInUse", status.DbSizeInUse)
         .Flag("isLearner", status.IsLearner).Text("storageVersion", status.StorageVersion).Number("dbSizeQuota", status.DbSizeQuota)
         .Object(
             "downgradeInfo",

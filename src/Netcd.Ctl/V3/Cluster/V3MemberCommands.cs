@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Google.Protobuf.Collections;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
@@ -180,17 +181,16 @@ internal static class V3MemberCommands
         new GoJsonObject().Text("cluster_id", $"{header.ClusterId:x}").Text("member_id", $"{header.MemberId:x}");
 
     private static GoJsonObject JsonOf(Member member, bool isHex) => new GoJsonObject()
-        .Raw("ID", isHex ? $"\"{member.ID:x}\"" : $"{member.ID}")
-        .Text("name", member.Name).List("peerURLs", member.PeerURLs.Select(GoJsonObject.Quote))
-        .List("clientURLs", member.ClientURLs.Select(GoJsonObject.Quote)).Flag("isLearner", member.IsLearner);
+        .Always("ID", isHex ? $"{member.ID:x}" : member.ID)
+        .Text("name", member.Name).List("peerURLs", member.PeerURLs)
+        .List("clientURLs", member.ClientURLs).Flag("isLearner", member.IsLearner);
 
     /// <summary>Up to 3.6, only a list has hexadecimal IDs, and it has a layout of its own.</summary>
     private static GoJsonObject HexJsonOf(MemberListResponse list, string clientUrlsName) => new GoJsonObject()
-        .Object("header", HexIdsOf(list.Header).Raw("raft_term", $"{list.Header.RaftTerm}"))
+        .Object("header", HexIdsOf(list.Header).Always("raft_term", list.Header.RaftTerm))
         .List("members", list.Members.Select(member => new GoJsonObject()
-            .Text("ID", $"{member.ID:x}").Raw("name", GoJsonObject.Quote(member.Name))
-            .Raw("peerURLs", UrlsOrNull(member.PeerURLs)).Raw(clientUrlsName, UrlsOrNull(member.ClientURLs))));
+            .Text("ID", $"{member.ID:x}").Always("name", member.Name)
+            .Always("peerURLs", UrlsOrNull(member.PeerURLs)).Always(clientUrlsName, UrlsOrNull(member.ClientURLs))));
 
-    private static string UrlsOrNull(IEnumerable<string> urls) =>
-        urls.Any() ? GoJsonObject.ArrayOf(urls.Select(GoJsonObject.Quote)) : "null";
+    private static RepeatedField<string>? UrlsOrNull(RepeatedField<string> urls) => urls.Count > 0 ? urls : null;
 }

@@ -79,7 +79,7 @@ internal static class KeyResults
             Json = () => V3Report.JsonWith(response.Header).Flag("succeeded", response.Succeeded).List(
                 "responses",
                 parts.Select(part => new GoJsonObject().Object(
-                    "Response", new GoJsonObject().Raw(part.Name, $"{part.Result.Json?.Invoke()}")))),
+                    "Response", new GoJsonObject().Always(part.Name, part.Result.Json?.Invoke())))),
             Protobuf = response,
         };
     }
@@ -105,9 +105,8 @@ internal static class KeyResults
             }
         },
         Json = () => new GoJsonObject().Object("Header", V3Report.JsonOf(response.Header ?? new()))
-            .Raw("Events", response.Header is null ? "null" : GoJsonObject.ArrayOf(response.Events.Select(JsonOf)))
-            .Raw("CompactRevision", $"{response.CompactRevision}").Raw("Canceled", V3Output.Bool(response.Canceled))
-            .Raw("Created", "false"),
+            .Always("Events", response.Header is null ? null : response.Events.Select(JsonOf))
+            .Always("CompactRevision", response.CompactRevision).Always("Canceled", response.Canceled).Always("Created", false),
         Protobuf = new WatchResponse
         {
             Header = response.Header ?? new(),

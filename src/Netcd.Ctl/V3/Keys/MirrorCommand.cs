@@ -11,6 +11,12 @@ namespace Netcd.Ctl.V3.Keys;
 /// <summary>The <c>make-mirror</c> command. It copies a prefix to another cluster, then replays each revision as a transaction.</summary>
 internal static class MirrorCommand
 {
+    /// <summary>etcd's default for <c>--max-txn-ops</c>.</summary>
+    private const int BatchPutsMax = 128;
+
+    /// <summary>Far below any <c>--max-request-bytes</c> in use.</summary>
+    private const int BatchBytesMax = 64 * 1024;
+
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(30);
 
     public static Command Command { get; } = new("make-mirror", "Makes a mirror at the destination etcd cluster")
@@ -85,11 +91,15 @@ internal static class MirrorCommand
             {
                 revision = page.Header.Revision;
                 step.Meter?.Total ??= page.Count;
-                foreach (var key in page.Kvs)
+                var puts = page.Kvs.Select(key => new PutRequest { Key = Rename(key.Key), Value = key.Value });
+                foreach (var batch in BatchesOf(puts, Math.Min(operationsMax, BatchPutsMax)))
                 {
-                    await destination.Keys.PutAsync(new PutRequest { Key = Rename(key.Key), Value = key.Value });
-                    Interlocked.Increment(ref total);
-                    step.Add(amount: 1);
+                    // In a transaction, the largest value that a put can store would be too large.
+                    await (batch is [var only]
+                        ? destination.Keys.PutAsync(only)
+                        : CommitAsync(destination, [.. batch.Select(static put => new RequestOp { RequestPut = put })]));
+                    Interlocked.Add(ref total, batch.Count);
+                    step.Add(batch.Count);
                 }
             }
         }
@@ -105,7 +115,28 @@ internal static class MirrorCommand
             : new() { RequestDeleteRange = new DeleteRangeRequest { Key = Rename(change.Kv.Key) } };
     }
 
-    /// <summary>Commits one revision. Splits it if it exceeds the destination's limit, as the deletion of a large range does.</summary>
+    private static IEnumerable<List<PutRequest>> BatchesOf(IEnumerable<PutRequest> puts, int putsMax)
+    {
+        var (batch, bytes) = (new List<PutRequest>(), 0L);
+        foreach (var put in puts)
+        {
+            if (batch.Count == putsMax || (batch.Count > 0 && bytes + put.CalculateSize() > BatchBytesMax))
+            {
+                yield return batch;
+                (batch, bytes) = ([], 0);
+            }
+
+            batch.Add(put);
+            bytes += put.CalculateSize();
+        }
+
+        if (batch.Count > 0)
+        {
+            yield return batch;
+        }
+    }
+
+    /// <summary>Commits a transaction. Splits it if it exceeds the destination's limit, as the deletion of a large range does.</summary>
     private static async Task CommitAsync(NetcdV3Client destination, RequestOp[] requests)
     {
         try

@@ -43,7 +43,7 @@ internal static class LeaseCommands
             client => client.Leases.GrantAsync(new LeaseGrantRequest { TTL = ttl }),
             lease => Renewal($"lease {Hex(lease.ID)} granted with TTL({lease.TTL}s)", lease.Header, lease.ID, lease.TTL) with
             {
-                Json = () => JsonOf(lease.Header, lease.ID, lease.TTL).Raw("Error", GoJsonObject.Quote(lease.Error)),
+                Json = () => JsonOf(lease.Header, lease.ID, lease.TTL).Always("Error", lease.Error),
             },
             problem => V3Exit.Error(V3Exit.Failure, $"failed to grant lease ({problem})"));
     }
@@ -80,8 +80,8 @@ internal static class LeaseCommands
                 lease.Keys.ToList().ForEach(key => output.Field("Key", key));
             },
             Json = () => V3Report.JsonOf(lease.Header)
-                .Raw("id", $"{lease.ID}").Raw("ttl", $"{lease.TTL}").Raw("granted-ttl", $"{lease.GrantedTTL}")
-                .Raw("keys", lease.Keys.Count == 0 ? "null" : GoJsonObject.ArrayOf(lease.Keys.Select(GoJsonObject.Base64))),
+                .Always("id", lease.ID).Always("ttl", lease.TTL).Always("granted-ttl", lease.GrantedTTL)
+                .Always("keys", lease.Keys.Count == 0 ? null : lease.Keys),
             Protobuf = lease.Header,
         };
     }
@@ -98,7 +98,7 @@ internal static class LeaseCommands
                 list.Leases.ToList().ForEach(lease => output.LeaseField("ID", lease.ID));
             },
             Json = () => V3Report.JsonOf(list.Header)
-                .Raw("leases", GoJsonObject.ArrayOf(list.Leases.Select(lease => new GoJsonObject().Raw("id", $"{lease.ID}")))),
+                .Always("leases", list.Leases.Select(lease => new GoJsonObject().Always("id", lease.ID))),
             Protobuf = list.Header,
         },
         BadConnection);
@@ -152,7 +152,7 @@ internal static class LeaseCommands
     };
 
     private static GoJsonObject JsonOf(ResponseHeader header, long id, long ttl) =>
-        V3Report.JsonOf(header).Raw("ID", $"{id}").Raw("TTL", $"{ttl}");
+        V3Report.JsonOf(header).Always("ID", id).Always("TTL", ttl);
 
     private static void PrintFields(V3Output output, ResponseHeader header, long id, long ttl)
     {

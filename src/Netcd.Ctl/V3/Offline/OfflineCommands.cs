@@ -176,9 +176,9 @@ internal static class OfflineCommands
                 Array.ForEach(version, text => output.Field("Version", text));
             },
             Json = () => version.Aggregate(
-                new GoJsonObject().Raw("hash", $"{status.Hash}").Raw("revision", $"{status.Revision}")
-                    .Raw("totalKey", $"{status.TotalKey}").Raw("totalSize", $"{status.TotalSize}"),
-                static (json, text) => json.Raw("version", GoJsonObject.Quote(text))),
+                new GoJsonObject().Always("hash", status.Hash).Always("revision", status.Revision)
+                    .Always("totalKey", status.TotalKey).Always("totalSize", status.TotalSize),
+                static (json, text) => json.Always("version", text)),
         });
         return Task.FromResult(ExitCode.Success);
     }

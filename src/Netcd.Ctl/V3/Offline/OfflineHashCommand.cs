@@ -40,8 +40,8 @@ internal static class OfflineHashCommand
                 output.Field("Hash revision", revision);
                 output.Field("Compact revision", hash.Compacted);
             },
-            Json = () => new GoJsonObject().Raw("hash", $"{hash.Hash}").Raw("hashRevision", $"{revision}")
-                .Raw("compactRevision", $"{hash.Compacted}"),
+            Json = () => new GoJsonObject().Always("hash", hash.Hash).Always("hashRevision", revision)
+                .Always("compactRevision", hash.Compacted),
         });
         return Task.FromResult(ExitCode.Success);
     }

@@ -13,15 +13,15 @@ namespace Netcd.Ctl.V3.Printing;
 /// <summary>Prints results in the format of <c>--write-out</c>. Keys and values pass through as bytes, except to a terminal.</summary>
 internal sealed class V3Output
 {
-    private const int FlushBytes = 64 * 1024;
-
     private readonly Invocation _call;
-    private readonly ArrayBufferWriter<byte> _buffer = new();
+    private readonly OutputBuffer _buffer;
+    private bool? _isHex; // Read at its first use, since etcdutl has no such flag.
 
     /// <exception cref="CommandException">The format is unknown.</exception>
     public V3Output(Invocation call)
     {
         _call = call;
+        _buffer = new OutputBuffer(call.Console);
         var minor = call.IsEtcdctl ? ReleaseStamp.Read()?.Server.Minor : null;
         IsAtLeast36 = minor >= 6;
         IsAtLeast37 = minor >= 7;
@@ -39,7 +39,7 @@ internal sealed class V3Output
 
     public bool IsAtLeast37 { get; }
 
-    public bool IsHex => _call.Global.Switch("hex");
+    public bool IsHex => _isHex ??= _call.Global.Switch("hex");
 
     /// <summary>Formats a size in SI units, as etcdctl does: <c>20 kB</c>, <c>1.2 MB</c>.</summary>
     public static string Size(long bytes)
@@ -66,20 +66,24 @@ internal sealed class V3Output
                 case "fields" when result.Fields is { } fields:
                     fields(this);
                     break;
+                case "json" when result.Json is { } json && _call.Console.IsOutputTerminal:
+                    Line(GoJsonObject.Encode(json()));
+                    break;
                 case "json" when result.Json is { } json:
-                    Line($"{json()}");
+                    GoJsonObject.Write(_buffer, json());
+                    EndLine();
                     break;
                 case "table" when result.Table is { } table:
                     Lines(table.Draw(hasBoxLines: IsAtLeast37));
                     break;
                 case "protobuf" when result.Protobuf is { } message:
-                    _buffer.Write(message.ToByteArray());
+                    message.WriteTo(_buffer);
                     break;
                 default:
                     throw V3Exit.Error(V3Exit.BadFeature, $"{Format} not supported as output format");
             }
 
-            Flush();
+            _buffer.Flush();
         }
     }
 
@@ -101,7 +105,8 @@ internal sealed class V3Output
     {
         if (IsHex)
         {
-            Line(string.Concat(bytes.Select(part => $"\\x{part:x2}")));
+            GoQuote.WriteHex(_buffer, bytes.Span);
+            EndLine();
         }
         else
         {
@@ -115,7 +120,12 @@ internal sealed class V3Output
 
     public void Field(string name, bool value) => Field(name, Bool(value));
 
-    public void Field(string name, ByteString bytes) => Field(name, GoQuote.Quote(bytes.Span));
+    public void Field(string name, ByteString bytes)
+    {
+        _buffer.Write(Encoding.UTF8.GetBytes($"\"{name}\" : "));
+        GoQuote.Write(_buffer, bytes.Span);
+        EndLine();
+    }
 
     public void IdField(string name, ulong id) => Field(name, IsHex && IsAtLeast36 ? $"{id:x}" : $"{id}");
 
@@ -140,18 +150,10 @@ internal sealed class V3Output
     private void Line(ReadOnlySpan<byte> bytes)
     {
         _buffer.Write(_call.Console.IsOutputTerminal ? EscapeControls(bytes) : bytes);
-        _buffer.Write("\n"u8);
-        if (_buffer.WrittenCount >= FlushBytes)
-        {
-            Flush();
-        }
+        EndLine();
     }
 
-    private void Flush()
-    {
-        _call.Console.WriteBytes(_buffer.WrittenSpan);
-        _buffer.ResetWrittenCount();
-    }
+    private void EndLine() => _buffer.Write("\n"u8);
 
     /// <summary>Escapes control characters and invalid UTF-8, so that stored data cannot send commands to the terminal.</summary>
     private static byte[] EscapeControls(ReadOnlySpan<byte> bytes)

@@ -104,7 +104,7 @@ internal static class V3RoleCommands
                     output.Header(list.Header);
                     output.Line($"\"Roles\" :{string.Concat(list.Roles.Select(role => $" {GoStrings.Quote(role)}"))}");
                 },
-                Json = () => V3Report.JsonWith(list.Header).List("roles", list.Roles.Select(GoJsonObject.Quote)),
+                Json = () => V3Report.JsonWith(list.Header).List("roles", list.Roles),
                 Protobuf = list,
             });
     }

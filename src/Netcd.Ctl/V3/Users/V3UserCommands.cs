@@ -94,7 +94,7 @@ internal static class V3UserCommands
             var roles = string.Concat(user.Roles.Select(role => $" {role}"));
             session.Output.Print(new V3Report(output => output.Line($"User: {name}\nRoles:{roles}"))
             {
-                Json = () => V3Report.JsonWith(user.Header).List("roles", user.Roles.Select(GoJsonObject.Quote)),
+                Json = () => V3Report.JsonWith(user.Header).List("roles", user.Roles),
                 Protobuf = user,
             });
             return ExitCode.Success;
@@ -117,7 +117,7 @@ internal static class V3UserCommands
         return V3Session.RunAsync(
             call, waitsForever: true, client => client.Auth.UserListAsync(), list => new V3Report(output => output.Lines(list.Users))
             {
-                Json = () => V3Report.JsonWith(list.Header).List("users", list.Users.Select(GoJsonObject.Quote)),
+                Json = () => V3Report.JsonWith(list.Header).List("users", list.Users),
                 Protobuf = list,
             });
     }

@@ -78,7 +78,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
     }
 
     /// <summary>Returns a lease's remaining TTL. A lease that does not exist yields a TTL of -1, not an error.</summary>
-    public async ValueTask<IMessage> TimeToLiveAsync(LeaseTimeToLiveRequest request, V3Call call)
+    public async ValueTask<V3Response> TimeToLiveAsync(LeaseTimeToLiveRequest request, V3Call call)
     {
         var time = await member.V3.LeaseTimes.ReadAsync(request.ID, request.Keys, call.CancellationToken) ?? throw RpcErrors.NoLeader();
         await member.Threads.SwitchFor(LongWork.ForResponse(time.Keys.Count, bytes: 0), call.CancellationToken);
@@ -93,8 +93,7 @@ internal sealed class LeaseCalls(Member member, ResponseHeaders headers, RaftReq
             TTL = time.SecondsLeft,
             GrantedTTL = time.GrantedSeconds,
         };
-        response.Keys.AddRange(time.Keys.Select(static key => ByteString.CopyFrom(key.Span)));
-        return response;
+        return new LeaseKeysResponse(response, time.Keys);
     }
 
     public async ValueTask<IMessage> ListAsync(LeaseLeasesRequest request, V3Call call)

@@ -205,6 +205,10 @@ internal sealed class MethodTable
         Describe(name, jsonPaths, access, async (request, call) =>
             await call.SendAsync(new MessageResponse(await handleAsync((TRequest)request!, call))));
 
+    private V3Method Unary<TRequest>(
+        string name, Func<object?, V3Access> access, Func<TRequest, V3Call, ValueTask<V3Response>> handleAsync, params string[] paths) =>
+        Describe(name, paths, access, async (request, call) => await call.SendAsync(await handleAsync((TRequest)request!, call)));
+
     private V3Method Streaming(string name, Func<object?, V3Access> access, Func<V3Call, Task> handleAsync, params string[] jsonPaths) =>
         Describe(name, jsonPaths, access, (_, call) => new ValueTask(handleAsync(call)));
 

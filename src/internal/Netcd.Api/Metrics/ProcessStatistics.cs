@@ -7,22 +7,23 @@ namespace Netcd.Api.Metrics;
 /// <remarks>No public member mentions <see cref="Process"/>, so that its assembly is loaded on first use instead of at startup.</remarks>
 internal static class ProcessStatistics
 {
+    private static readonly Lazy<double> Start = new(ReadStartSeconds);
+
     public static long OpenFiles() => SystemProcess.Current.CountOpenFiles();
 
     public static long OpenFilesMax() => SystemProcess.Current.OpenFilesMax;
 
     /// <summary>Returns the resident set size.</summary>
-    public static double ResidentBytes() => Read(static process => process.WorkingSet64);
+    public static double ResidentBytes() => Environment.WorkingSet;
 
-    public static double VirtualBytes() => Read(static process => process.VirtualMemorySize64);
+    public static double VirtualBytes() => SystemProcess.Current.MeasureVirtualBytes();
 
     /// <summary>Returns the start time of the process in Unix seconds.</summary>
-    public static double StartSeconds() =>
-        Read(static process => (process.StartTime.ToUniversalTime() - DateTime.UnixEpoch).TotalSeconds);
+    public static double StartSeconds() => Start.Value;
 
-    private static double Read(Func<Process, double> read)
+    private static double ReadStartSeconds()
     {
         using var process = Process.GetCurrentProcess();
-        return read(process);
+        return (process.StartTime.ToUniversalTime() - DateTime.UnixEpoch).TotalSeconds;
     }
 }

@@ -1,8 +1,6 @@
-using System.Text;
 using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
-using Netcd.Disk.Segments;
 using Netcd.Disk.Snapshots;
 using Netcd.Wire.Buckets;
 
@@ -42,19 +40,6 @@ public sealed class BoltFile
 
     /// <inheritdoc cref="BoltReader.ReadSlice"/>
     public bool ReadSlice(string bucket, byte[] after, long bytes, PairVisitor visit) => _reader.ReadSlice(bucket, after, bytes, visit);
-
-    /// <summary>Computes the CRC-32C of all bucket names, keys and values, as <c>etcdutl snapshot status</c> does.</summary>
-    public uint Hash()
-    {
-        var crc = 0U;
-        foreach (var bucket in Buckets)
-        {
-            crc = Crc32C.Update(crc, Encoding.ASCII.GetBytes(bucket.Name));
-            bucket.Read((key, value) => crc = Crc32C.Update(Crc32C.Update(crc, key), value));
-        }
-
-        return crc;
-    }
 
     /// <summary>Replaces a file atomically with these buckets, without free pages. It still counts as written by an etcd.</summary>
     /// <returns>The new length.</returns>

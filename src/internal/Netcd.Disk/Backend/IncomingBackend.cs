@@ -15,6 +15,9 @@ namespace Netcd.Disk.Backend;
 /// <remarks>Not thread-safe. Disposing of it deletes the file unless it was adopted.</remarks>
 public sealed class IncomingBackend : IDisposable
 {
+    /// <summary>The transfer waits for each sync, and a member that needs a snapshot has no writes for which clients wait.</summary>
+    private const int UnsyncedBytesMax = 8 * 1024 * 1024;
+
     private readonly IFileSystem _fileSystem;
     private readonly string _path;
     private readonly IFile _file;
@@ -28,7 +31,7 @@ public sealed class IncomingBackend : IDisposable
         _fileSystem = fileSystem;
         _path = path;
         _file = fileSystem.Open(path, FileOpenMode.CreatePrivate);
-        _data = new FileBufferWriter(_file, offset: 0);
+        _data = new FileBufferWriter(_file, offset: 0, UnsyncedBytesMax);
     }
 
     /// <summary>Receives the file's content.</summary>

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text;
 using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.Schema;
-using Netcd.Disk.Segments;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Backend;
 

@@ -4,8 +4,8 @@ using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Salvage;
-using Netcd.Disk.Segments;
 using Netcd.Raft;
+using Netcd.Wire;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Repair;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
-using Netcd.Disk.Segments;
 using Netcd.Raft;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Repair;
 

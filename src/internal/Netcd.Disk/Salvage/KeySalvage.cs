@@ -3,7 +3,7 @@ using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Checking;
-using Netcd.Disk.Segments;
+using Netcd.Wire;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Salvage;

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Netcd.Disk.Files;
 using Netcd.Raft.Log;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Segments;
 

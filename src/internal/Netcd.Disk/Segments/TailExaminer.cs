@@ -1,4 +1,5 @@
 using Netcd.Disk.Files;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Segments;
 

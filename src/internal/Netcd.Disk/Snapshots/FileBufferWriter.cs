@@ -1,22 +1,24 @@
 using System.Buffers;
 using System.Diagnostics;
 using Netcd.Disk.Files;
-using Netcd.Disk.Segments;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Snapshots;
 
-/// <summary>Streams data to a file, computes its CRC, and limits the amount of unsynced data.</summary>
+/// <summary>Streams data to a file, and limits the amount of unsynced data.</summary>
 /// <remarks>A file system may make the WAL's fsync wait for all unsynced data. Syncing in small chunks keeps that wait short.</remarks>
-internal sealed class FileBufferWriter(IFile file, long offset) : IBufferWriter<byte>
+internal sealed class FileBufferWriter(IFile file, long offset, int unsyncedBytesMax = 1024 * 1024) : IBufferWriter<byte>
 {
     private const int BufferBytes = 256 * 1024;
-    private const int UnsyncedBytesMax = 1024 * 1024;
 
     private readonly long _start = offset;
     private byte[] _buffer = new byte[BufferBytes];
     private int _count;
     private long _offset = offset;
     private long _unsyncedBytes;
+
+    /// <summary>Whether <see cref="Crc"/> is computed.</summary>
+    public bool HasCrc { get; init; }
 
     /// <summary>The CRC of everything flushed so far.</summary>
     public uint Crc { get; private set; }
@@ -44,13 +46,13 @@ internal sealed class FileBufferWriter(IFile file, long offset) : IBufferWriter<
     public void Flush()
     {
         var written = _buffer.AsSpan(0, _count);
-        Crc = Crc32C.Update(Crc, written);
+        Crc = HasCrc ? Crc32C.Update(Crc, written) : 0;
         var start = Stopwatch.GetTimestamp();
         file.Write(_offset, written);
         _offset += _count;
         _unsyncedBytes += _count;
         _count = 0;
-        if (_unsyncedBytes >= UnsyncedBytesMax)
+        if (_unsyncedBytes >= unsyncedBytesMax)
         {
             file.Sync();
             _unsyncedBytes = 0;

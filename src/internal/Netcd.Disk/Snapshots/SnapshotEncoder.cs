@@ -1,6 +1,5 @@
 using System.Buffers;
 using Netcd.Disk.Files;
-using Netcd.Disk.Segments;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
@@ -25,7 +24,7 @@ internal sealed class SnapshotEncoder(IFile file, Dialect dialect)
     private const byte DataTag = 0x0a;
     private const int MetadataField = 2;
 
-    private readonly FileBufferWriter _data = new(file, HeaderBytes);
+    private readonly FileBufferWriter _data = new(file, HeaderBytes) { HasCrc = true };
 
     /// <summary>Receives the data.</summary>
     public IBufferWriter<byte> Data => _data;

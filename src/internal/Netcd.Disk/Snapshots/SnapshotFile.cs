@@ -1,5 +1,4 @@
 using Netcd.Disk.Files;
-using Netcd.Disk.Segments;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;

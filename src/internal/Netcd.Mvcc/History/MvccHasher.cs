@@ -1,8 +1,6 @@
-using System.Buffers.Binary;
-using System.Numerics;
-using System.Runtime.InteropServices;
 using Netcd.Mvcc.Records;
 using Netcd.Mvcc.Values;
+using Netcd.Wire;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Mvcc.History;
@@ -13,11 +11,7 @@ internal struct MvccHasher
     private uint _crc;
     private byte[] _stored = [];
 
-    public MvccHasher()
-    {
-        _crc = uint.MaxValue;
-        Add("key"u8);
-    }
+    public MvccHasher() => Add("key"u8);
 
     /// <param name="blocks">The records.</param>
     /// <param name="revision">The last revision to include.</param>
@@ -40,45 +34,20 @@ internal struct MvccHasher
             }
         }
 
-        return ~hasher._crc;
-    }
-
-    /// <summary>Extends a CRC-32C, without the inversions at its start and end.</summary>
-    public static uint Extend(uint crc, ReadOnlySpan<byte> data)
-    {
-        var words = MemoryMarshal.Cast<byte, ulong>(data);
-        foreach (var word in words)
-        {
-            crc = BitOperations.Crc32C(crc, BitConverter.IsLittleEndian ? word : BinaryPrimitives.ReverseEndianness(word));
-        }
-
-        foreach (var last in data[(words.Length * sizeof(ulong))..])
-        {
-            crc = BitOperations.Crc32C(crc, last);
-        }
-
-        return crc;
+        return hasher._crc;
     }
 
     private void Add(KeyRecord record, IValueFile? checksums)
     {
         Span<byte> key = stackalloc byte[RevisionKey.BytesMax];
         Add(new RevisionKey(record.Main, record.Revision.Sub, record.IsTombstone).WriteTo(key));
-        var crc = ~_crc;
-        if (record.IsExternal && checksums?.TryExtendCrc(record.Revision, ref crc) == true)
+        if (record.IsExternal && checksums?.TryExtendCrc(record.Revision, ref _crc) == true)
         {
-            _crc = ~crc;
             return;
         }
 
-        if (_stored.Length < record.StoredBytes)
-        {
-            _stored = new byte[Math.Max(record.StoredBytes, 2 * _stored.Length)];
-        }
-
-        record.TryCopyTo(_stored.AsSpan(0, record.StoredBytes), mayBlock: true);
-        Add(_stored.AsSpan(0, record.StoredBytes));
+        Add(record.ReadStored(ref _stored));
     }
 
-    private void Add(ReadOnlySpan<byte> data) => _crc = Extend(_crc, data);
+    private void Add(ReadOnlySpan<byte> data) => _crc = Crc32C.Update(_crc, data);
 }

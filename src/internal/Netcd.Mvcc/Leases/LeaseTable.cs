@@ -59,7 +59,9 @@ public sealed class LeaseTable
             copy = _leases.GetValueOrDefault(id)?.Keys?.Copy();
         }
 
-        return [.. copy?.List() ?? []];
+        var keys = new List<ReadOnlyMemory<byte>>(copy?.Count ?? 0);
+        keys.AddRange(copy?.List() ?? []);
+        return keys;
     }
 
     /// <summary>Returns the first key of a lease that is not below <paramref name="from"/>, in O(log n). Null if there is none.</summary>

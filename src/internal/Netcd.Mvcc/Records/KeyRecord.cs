@@ -99,12 +99,24 @@ public readonly struct KeyRecord
     /// <summary>Returns the encoded <c>mvccpb.KeyValue</c>. May wait for the disk.</summary>
     public ReadOnlySpan<byte> ReadStored()
     {
+        byte[] buffer = [];
+        return ReadStored(ref buffer);
+    }
+
+    /// <summary>The same for one of many records. The result is valid until the buffer is used again.</summary>
+    public ReadOnlySpan<byte> ReadStored(scoped ref byte[] buffer)
+    {
         if (!IsExternal)
         {
             return Inline;
         }
 
-        var stored = GC.AllocateUninitializedArray<byte>(StoredBytes);
+        if (buffer.Length < StoredBytes)
+        {
+            buffer = GC.AllocateUninitializedArray<byte>(Math.Max(StoredBytes, 2 * buffer.Length));
+        }
+
+        var stored = buffer.AsSpan(0, StoredBytes);
         TryCopyTo(stored, mayBlock: true);
         return stored;
     }

@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Runtime.ExceptionServices;
+using System.Runtime.InteropServices;
 using Netcd.Mvcc.Records;
 
 namespace Netcd.Mvcc.Requests;
@@ -29,7 +31,8 @@ internal static class RangeOrder
     {
         if (request.Target != SortTarget.Key)
         {
-            Sort(keys, request.Target, sign: request.Order == SortOrder.Descending ? -1 : 1);
+            var sign = request.Order == SortOrder.Descending ? -1 : 1;
+            Sort(CollectionsMarshal.AsSpan(keys), request.Target, sign, neededKeys: request.Limit > 0 ? request.Limit : keys.Count);
         }
         else if (request.Order == SortOrder.Descending)
         {
@@ -48,38 +51,70 @@ internal static class RangeOrder
     private static bool IsWithin(long revision, long min, long max) =>
         (min == 0 || revision >= min) && (max == 0 || revision <= max);
 
-    /// <summary>A stable sort. Decodes each record only once, since decoding costs far more than comparing.</summary>
-    private static void Sort(List<KeyRecord> keys, SortTarget target, int sign)
+    /// <summary>A stable sort by one number for each record, since decoding a record costs far more than comparing.</summary>
+    private static void Sort(Span<KeyRecord> keys, SortTarget target, int sign, long neededKeys)
+    {
+        var sortKeys = new SortKey[keys.Length];
+        byte[] buffer = [];
+        for (var index = 0; index < keys.Length; index++)
+        {
+            var number = target switch
+            {
+                SortTarget.Version => keys[index].Header.Version,
+                SortTarget.CreateRevision => keys[index].Header.CreateRevision,
+                SortTarget.ModRevision => keys[index].Header.ModRevision,
+                SortTarget.Value => FirstBytesOf(ReadValue(keys[index], ref buffer)),
+                _ => 0,
+            };
+            sortKeys[index] = new SortKey(sign < 0 ? ~number : number, index);
+        }
+
+        Array.Sort(sortKeys);
+        var unsorted = keys.ToArray();
+        for (var index = 0; index < keys.Length; index++)
+        {
+            keys[index] = unsorted[sortKeys[index].Index];
+        }
+
+        for (int start = 0, end = 0; target == SortTarget.Value && start < Math.Min(keys.Length, neededKeys); start = end)
+        {
+            while (end < keys.Length && sortKeys[end].Number == sortKeys[start].Number)
+            {
+                end++;
+            }
+
+            if (end - start > 1)
+            {
+                SortByWholeValue(keys[start..end], sign, ref buffer);
+            }
+        }
+    }
+
+    /// <summary>A stable sort of values that begin alike.</summary>
+    private static void SortByWholeValue(Span<KeyRecord> keys, int sign, ref byte[] buffer)
     {
         var unsorted = keys.ToArray();
-        var sortKeys = new RecordSortKey[unsorted.Length];
-        var prefixBytes = (int)Math.Max(SortedValueBytesMax / Math.Max(keys.Count, 1), PrefixBytesMin);
-        for (var index = 0; index < sortKeys.Length; index++)
+        var prefixBytes = (int)Math.Max(SortedValueBytesMax / keys.Length, PrefixBytesMin);
+        var prefixes = new (byte[] Bytes, int Index)[keys.Length];
+        for (var index = 0; index < keys.Length; index++)
         {
-            var record = unsorted[index];
-            var value = target == SortTarget.Value ? record.ReadFields().Value : default;
-            var prefix = value[..Math.Min(value.Length, prefixBytes)].ToArray();
-            sortKeys[index] = new RecordSortKey(NumberOf(record.Header, target), index, prefix);
+            var value = ReadValue(keys[index], ref buffer);
+            prefixes[index] = (value[..Math.Min(value.Length, prefixBytes)].ToArray(), index);
         }
 
         try
         {
-            Array.Sort(sortKeys, Compare);
+            prefixes.AsSpan().Sort(keys, Compare);
         }
         catch (InvalidOperationException failure) when (failure.InnerException is { } unreadable)
         {
             ExceptionDispatchInfo.Throw(unreadable);
         }
 
-        for (var index = 0; index < sortKeys.Length; index++)
+        int Compare((byte[] Bytes, int Index) left, (byte[] Bytes, int Index) right)
         {
-            keys[index] = unsorted[sortKeys[index].Index];
-        }
-
-        int Compare(RecordSortKey left, RecordSortKey right)
-        {
-            var order = target == SortTarget.Value ? left.Prefix.SequenceCompareTo(right.Prefix) : left.Number.CompareTo(right.Number);
-            if (order == 0 && left.Prefix.Length == prefixBytes && left.Index != right.Index)
+            var order = left.Bytes.SequenceCompareTo(right.Bytes);
+            if (order == 0 && left.Bytes.Length == prefixBytes && left.Index != right.Index)
             {
                 order = unsorted[left.Index].ReadFields().Value.SequenceCompareTo(unsorted[right.Index].ReadFields().Value);
             }
@@ -88,13 +123,20 @@ internal static class RangeOrder
         }
     }
 
-    private static long NumberOf(in KeyValueFields fields, SortTarget target) => target switch
-    {
-        SortTarget.Version => fields.Version,
-        SortTarget.CreateRevision => fields.CreateRevision,
-        SortTarget.ModRevision => fields.ModRevision,
-        _ => 0,
-    };
+    private static ReadOnlySpan<byte> ReadValue(KeyRecord record, ref byte[] buffer) =>
+        KeyValueFields.Read(record.ReadStored(ref buffer)).Value;
 
-    private readonly record struct RecordSortKey(long Number, int Index, byte[] Prefix);
+    /// <summary>Returns a number that is ordered as the first eight bytes are.</summary>
+    private static long FirstBytesOf(ReadOnlySpan<byte> value)
+    {
+        Span<byte> first = stackalloc byte[sizeof(long)];
+        first.Clear();
+        value[..Math.Min(value.Length, first.Length)].CopyTo(first);
+        return BinaryPrimitives.ReadInt64BigEndian(first) ^ long.MinValue;
+    }
+
+    private readonly record struct SortKey(long Number, int Index) : IComparable<SortKey>
+    {
+        public int CompareTo(SortKey other) => Number == other.Number ? Index - other.Index : Number < other.Number ? -1 : 1;
+    }
 }

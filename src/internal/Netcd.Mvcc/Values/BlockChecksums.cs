@@ -1,6 +1,6 @@
 using System.Buffers;
-using Netcd.Mvcc.History;
 using Netcd.Mvcc.Records;
+using Netcd.Wire;
 
 namespace Netcd.Mvcc.Values;
 
@@ -46,5 +46,5 @@ internal sealed class BlockChecksums
     private static int CountBlocks(int bytes) => (bytes + BlockBytes - 1) / BlockBytes;
 
     private static uint ChecksumOf(ReadOnlySpan<byte> blocks, int block) =>
-        MvccHasher.Extend(uint.MaxValue, blocks[(block * BlockBytes)..Math.Min((block + 1) * BlockBytes, blocks.Length)]);
+        Crc32C.Update(crc: 0, blocks[(block * BlockBytes)..Math.Min((block + 1) * BlockBytes, blocks.Length)]);
 }

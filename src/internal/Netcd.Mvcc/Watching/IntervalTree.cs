@@ -51,7 +51,7 @@ public sealed class IntervalTree<T>
 
     private static void Find(RangeItems<T>? node, ReadOnlySpan<byte> lowest, ReadOnlySpan<byte> highest, ICollection<RangeItems<T>> found)
     {
-        for (; node is not null && Reaches(node.MaxEnd.Keys, lowest); node = node.Right)
+        for (; node is not null && node.MaxEnd.Range.Reaches(lowest); node = node.Right)
         {
             Find(node.Left, lowest, highest, found);
             if (highest.SequenceCompareTo(node.Keys.Key.Span) < 0)
@@ -59,7 +59,7 @@ public sealed class IntervalTree<T>
                 return;
             }
 
-            if (Reaches(node.Keys, lowest))
+            if (node.Range.Reaches(lowest))
             {
                 found.Add(node);
             }
@@ -70,9 +70,11 @@ public sealed class IntervalTree<T>
     public RangeItems<T>? Search(KeyRange keys)
     {
         var node = _root;
-        while (node is not null && Compare(keys, node.Keys) is not 0 and var order)
+        var key = keys.Key.Span;
+        var end = keys.End.Span;
+        while (node?.Range.CompareTo(key, end) is { } order and not 0)
         {
-            node = order < 0 ? node.Left : node.Right;
+            node = order > 0 ? node.Left : node.Right;
         }
 
         return node;
@@ -80,7 +82,7 @@ public sealed class IntervalTree<T>
 
     private static RangeItems<T> Insert(RangeItems<T>? root, RangeItems<T> added) =>
         root is null ? Join(left: null, added, right: null)
-        : Compare(added.Keys, root.Keys) < 0 ? Balance(Insert(root.Left, added), root, root.Right)
+        : added.Range.CompareTo(root.Range) < 0 ? Balance(Insert(root.Left, added), root, root.Right)
         : Balance(root.Left, root, Insert(root.Right, added));
 
     private static RangeItems<T>? Delete(RangeItems<T> root, RangeItems<T> removed)
@@ -88,7 +90,7 @@ public sealed class IntervalTree<T>
         if (root != removed)
         {
             // The node is in the tree, so the subtree that leads to it is not null.
-            return Compare(removed.Keys, root.Keys) < 0
+            return removed.Range.CompareTo(root.Range) < 0
                 ? Balance(Delete(root.Left!, removed), root, root.Right)
                 : Balance(root.Left, root, Delete(root.Right!, removed));
         }
@@ -134,18 +136,7 @@ public sealed class IntervalTree<T>
     }
 
     private static RangeItems<T> MaxEndOf(RangeItems<T> node, RangeItems<T>? subtree) =>
-        subtree is null || EndsLater(node.Keys, subtree.MaxEnd.Keys) ? node : subtree.MaxEnd;
-
-    /// <summary>For equal ends, either result is right.</summary>
-    private static bool EndsLater(KeyRange one, KeyRange other) =>
-        one.IsOpen || (!other.IsOpen && Reaches(one, (other.IsOneKey ? other.Key : other.End).Span));
+        subtree is null || node.Range.EndsLaterThan(subtree.MaxEnd.Range) ? node : subtree.MaxEnd;
 
     private static int HeightOf(RangeItems<T>? node) => node?.Height ?? 0;
-
-    /// <summary>Whether a key is before the end of a range. It may also be before its start.</summary>
-    private static bool Reaches(KeyRange keys, ReadOnlySpan<byte> key) =>
-        keys.IsOneKey ? key.SequenceCompareTo(keys.Key.Span) <= 0 : keys.EndsAfter(key);
-
-    private static int Compare(KeyRange one, KeyRange other) =>
-        one.Key.Span.SequenceCompareTo(other.Key.Span) is not 0 and var order ? order : one.End.Span.SequenceCompareTo(other.End.Span);
 }

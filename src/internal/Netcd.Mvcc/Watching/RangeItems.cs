@@ -9,13 +9,14 @@ public sealed class RangeItems<T>
     private const int HeightBits = 8;
     private const long ChangedAtMax = long.MaxValue >> HeightBits;
 
-    private readonly CompactKeyRange _keys;
     private long _changedAtAndHeight; // With a field for each, 5 % fewer watches fit into a member.
     private object? _items; // One item, or a set of them.
 
-    internal RangeItems(KeyRange keys) => _keys = new(keys);
+    internal RangeItems(KeyRange keys) => Range = new(keys);
 
-    public KeyRange Keys => _keys.Keys;
+    public KeyRange Keys => Range.Keys;
+
+    internal CompactKeyRange Range { get; }
 
     /// <summary>The last revision that was published to the range. One that does not fit reads as the highest of all.</summary>
     internal long ChangedAt

@@ -11,6 +11,7 @@ internal sealed class LinuxProcess() : UnixProcess(openFilesResource: 7, "/proc/
 {
     private const int ArgStartField = 48; // The 1-based position of arg_start in /proc/self/stat; see proc(5).
     private const int StartTimeField = 22;
+    private const int VirtualBytesField = 23;
 
     public override string SystemName => "linux";
 
@@ -55,6 +56,11 @@ internal sealed class LinuxProcess() : UnixProcess(openFilesResource: 7, "/proc/
             // The command still works.
         }
     }
+
+    /// <remarks>The framework would also read a file for each thread.</remarks>
+    public override long MeasureVirtualBytes() => TryRead("/proc/self/stat") is [_, ..] status
+        ? long.Parse(FieldsOf(Encoding.UTF8.GetString(status))[VirtualBytesField - 3], CultureInfo.InvariantCulture)
+        : 0;
 
     public override long CountNativeBytes()
     {

@@ -31,8 +31,11 @@ public sealed class HeapMonitor(IHeap heap, bool ownsProcess, TimeProvider time)
     /// <summary>The garbage of a busy member, besides a share of the live objects. It includes the youngest generation.</summary>
     private const long BusyGarbageBytes = 64 * MiB;
 
-    /// <summary>The runtime returns free memory after up to 20 collections in which it was not needed.</summary>
-    private const int CollectionsMax = 30;
+    /// <summary>The runtime returns an empty region of small objects after 20 collections of any kind, at 160 MB a second.</summary>
+    private const int YoungCollectionsMax = 25;
+
+    /// <summary>For a region of large objects, it waits for five full collections.</summary>
+    private const int FullCollectionsMax = 7;
 
     private const int TicksPerIdleCheck = 50;
 
@@ -66,7 +69,7 @@ public sealed class HeapMonitor(IHeap heap, bool ownsProcess, TimeProvider time)
     private long _changedBytes;
     private long _allocatedBytes;
     private int _quietTicks;
-    private long? _firstQuietCollection;
+    private (long Awaited, int Steps)? _returning; // Goes on once a full collection has followed the awaited one.
     private int _ticks;
     private ulong? _lastApplied;
     private long _loadEntries;
@@ -215,7 +218,7 @@ public sealed class HeapMonitor(IHeap heap, bool ownsProcess, TimeProvider time)
 
         _changedBytes += Math.Abs(storeBytes - _storeBytes);
         _storeBytes = storeBytes;
-        if (_changedBytes >= SlackBytesMin || _firstQuietCollection is not null)
+        if (_changedBytes >= SlackBytesMin || _returning is not null)
         {
             LimitGarbage(heap.LastFull);
         }
@@ -246,17 +249,29 @@ public sealed class HeapMonitor(IHeap heap, bool ownsProcess, TimeProvider time)
 
         if (_changedBytes >= SlackBytesMin)
         {
-            (_changedBytes, _firstQuietCollection) = (0, last.Number);
+            (_changedBytes, _returning) = (0, (last.Number, Steps: 0));
         }
 
-        var done = last.Number - _firstQuietCollection;
-        if (done == 0 || (done < CollectionsMax && last.FreeBytes > SlackBytesMin + (last.SmallObjectBytes / 2)))
+        ReturnMemory(last);
+    }
+
+    /// <summary>One full collection finds the garbage. The others only age the empty regions, so cheap ones go first.</summary>
+    private void ReturnMemory(CollectionResult last)
+    {
+        var (awaited, steps) = _returning!.Value;
+        if (last.Number == awaited)
         {
             Collect(CollectionKind.Background);
         }
+        else if (steps == YoungCollectionsMax + FullCollectionsMax || heap.EmptyBytes <= SlackBytesMin + (last.SmallObjectBytes / 2))
+        {
+            _returning = null;
+        }
         else
         {
-            _firstQuietCollection = null;
+            var isYoung = steps < YoungCollectionsMax;
+            _returning = (isYoung ? awaited : last.Number, steps + 1);
+            Collect(isYoung ? CollectionKind.Youngest : CollectionKind.Background);
         }
     }
 

@@ -33,6 +33,9 @@ public interface IHeap
     /// <summary>Its pages, as of the last collection.</summary>
     long CommittedBytes { get; }
 
+    /// <summary>Those of its pages that lie in no used region, and so can be returned without moving an object.</summary>
+    long EmptyBytes { get; }
+
     /// <summary>The collections of any kind so far.</summary>
     int Collections { get; }
 

@@ -14,6 +14,8 @@ internal sealed class ProcessHeap : IHeap
 
     public long CommittedBytes => GC.GetGCMemoryInfo().TotalCommittedBytes;
 
+    public long EmptyBytes => GC.GetGCMemoryInfo() is var last ? last.TotalCommittedBytes - last.HeapSizeBytes : 0;
+
     public int Collections => GC.CollectionCount(generation: 0);
 
     public CollectionResult LastFull

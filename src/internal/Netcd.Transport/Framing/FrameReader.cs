@@ -109,6 +109,15 @@ internal sealed class FrameReader : IDisposable
         return _buffer.AsMemory(_start, _end - _start);
     }
 
+    /// <summary>Releases the memory that large messages needed, unless it holds unread bytes.</summary>
+    public void Shrink()
+    {
+        if (IsDrained && _buffer.Length > InitialBufferBytes)
+        {
+            (_buffer, _start, _end) = (new byte[InitialBufferBytes], 0, 0);
+        }
+    }
+
     public void Dispose()
     {
         _stopRegistration.Dispose();
@@ -123,10 +132,6 @@ internal sealed class FrameReader : IDisposable
         if (_start == _end)
         {
             _start = _end = 0;
-            if (_buffer.Length > InitialBufferBytes)
-            {
-                _buffer = new byte[InitialBufferBytes]; // Release the memory that a large message needed.
-            }
         }
 
         if (_end < _buffer.Length)

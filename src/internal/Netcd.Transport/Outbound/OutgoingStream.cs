@@ -17,7 +17,7 @@ internal sealed class OutgoingStream(PeerContext contact, StreamKind kind)
     /// <summary>The batch size at which data is sent. A smaller batch is sent when the queue is empty.</summary>
     private const int BatchBytesMax = 64 * 1024;
 
-    /// <summary>A buffer that grew beyond this size for large messages is released after the last.</summary>
+    /// <summary>A buffer that grew beyond this size for large messages is released after the next link heartbeat.</summary>
     private const int MaxRetainedBufferBytes = 1024 * 1024;
 
     private static readonly TimeSpan HeartbeatPeriod = TimeSpan.FromSeconds(5) / 3;
@@ -37,6 +37,7 @@ internal sealed class OutgoingStream(PeerContext contact, StreamKind kind)
     private ITimer? _writeTimeoutTimer;
     private ArrayBufferWriter<byte> _batch = new();
     private int _appendsInBatch;
+    private bool _hasLinkHeartbeat;
     private long _batchStartedAt;
     private volatile bool _isClosed;
 
@@ -131,6 +132,7 @@ internal sealed class OutgoingStream(PeerContext contact, StreamKind kind)
         if (message is null)
         {
             _encoder.EncodeLinkHeartbeat(_batch);
+            _hasLinkHeartbeat = true;
             return;
         }
 
@@ -155,14 +157,13 @@ internal sealed class OutgoingStream(PeerContext contact, StreamKind kind)
 
         contact.Traffic.AddSent(_batch.WrittenCount);
         RecordAppendLatency();
-        if (_batch.Capacity > MaxRetainedBufferBytes && _queue.Reader.Count == 0)
+        if (_batch.Capacity > MaxRetainedBufferBytes && _hasLinkHeartbeat)
         {
             _batch = new ArrayBufferWriter<byte>();
         }
-        else
-        {
-            _batch.ResetWrittenCount();
-        }
+
+        _batch.ResetWrittenCount();
+        _hasLinkHeartbeat = false;
     }
 
     /// <summary>Records append latencies. As in etcd, the latency is the time taken to write the append.</summary>

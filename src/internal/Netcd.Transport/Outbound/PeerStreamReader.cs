@@ -151,6 +151,7 @@ internal sealed class PeerStreamReader(PeerContext contact, StreamKind kind, Mes
             countedBytes = input.ReceivedBytes;
             if (next is not { } message)
             {
+                input.Shrink(); // At each link heartbeat, so that a series of large messages shares one buffer.
                 continue;
             }
 

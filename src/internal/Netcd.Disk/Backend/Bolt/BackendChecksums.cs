@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Netcd.Disk.Files;
-using Netcd.Disk.Segments;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Backend.Bolt;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Netcd.Disk.Segments;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Backend.Bolt;
 

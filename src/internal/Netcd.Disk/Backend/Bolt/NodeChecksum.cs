@@ -1,5 +1,5 @@
 using System.Numerics;
-using Netcd.Disk.Segments;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Backend.Bolt;
 

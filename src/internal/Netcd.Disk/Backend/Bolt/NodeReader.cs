@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Netcd.Disk.Files;
-using Netcd.Disk.Segments;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Backend.Bolt;
 

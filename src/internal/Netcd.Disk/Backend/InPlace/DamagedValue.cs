@@ -1,4 +1,4 @@
-using Netcd.Disk.Segments;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Backend.InPlace;
 

@@ -1,5 +1,5 @@
 using Netcd.Disk.Backend.Bolt;
-using Netcd.Disk.Segments;
+using Netcd.Wire;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend.InPlace;

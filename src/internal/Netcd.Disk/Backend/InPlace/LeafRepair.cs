@@ -1,6 +1,6 @@
 using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Files;
-using Netcd.Disk.Segments;
+using Netcd.Wire;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend.InPlace;

@@ -1,4 +1,5 @@
 using Netcd.Disk.Backend.Bolt;
+using Netcd.Wire;
 
 namespace Netcd.Disk.Backend.InPlace;
 
@@ -71,7 +72,7 @@ internal sealed class ReusedNodes(PageBatch batch, Dictionary<byte[], BoltPointe
 
         public bool Equals(ReadOnlySpan<byte> alternate, byte[] other) => alternate.SequenceEqual(other);
 
-        public int GetHashCode(ReadOnlySpan<byte> alternate) => (int)Segments.Crc32C.Update(0, alternate);
+        public int GetHashCode(ReadOnlySpan<byte> alternate) => (int)Crc32C.Update(0, alternate);
 
         public byte[] Create(ReadOnlySpan<byte> alternate) => alternate.ToArray();
     }

@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Netcd.Disk.Backend.Bolt;
 using Netcd.Disk.Backend.InPlace;
-using Netcd.Disk.Segments;
 using Netcd.Wire;
 using Netcd.Wire.Buckets;
 

@@ -2,14 +2,14 @@ using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.InteropServices;
 
-namespace Netcd.Disk.Segments;
+namespace Netcd.Wire;
 
 /// <summary>CRC-32C (Castagnoli), chained as in etcd: a running CRC of all data so far, starting from 0.</summary>
-internal static class Crc32C
+public static class Crc32C
 {
     private const uint Polynomial = 0x82F63B78; // Reflected: the highest bit is the coefficient of x^0.
     private const uint One = 0x80000000;
-    private const int BlockWords = 8;
+    private const int BlockWords = 16;
     private const int ShiftCount = sizeof(uint) * 256;
 
     /// <summary>For each byte of a CRC and each of its values: what it becomes after a block of zeros.</summary>
@@ -29,6 +29,8 @@ internal static class Crc32C
         {
             var block = Add(Add(Add(Add(0, words[0]), words[1]), words[2]), words[3]);
             block = Add(Add(Add(Add(block, words[4]), words[5]), words[6]), words[7]);
+            block = Add(Add(Add(Add(block, words[8]), words[9]), words[10]), words[11]);
+            block = Add(Add(Add(Add(block, words[12]), words[13]), words[14]), words[15]);
             var low = shifts[(byte)crc] ^ shifts[256 + (byte)(crc >> 8)];
             var high = shifts[512 + (byte)(crc >> 16)] ^ shifts[768 + (byte)(crc >> 24)];
             crc = low ^ high ^ block;

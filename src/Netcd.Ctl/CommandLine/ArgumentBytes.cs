@@ -13,23 +13,23 @@ internal static class ArgumentBytes
 
     public static string Decode(ReadOnlySpan<byte> bytes)
     {
-        var text = new StringBuilder();
+        var chars = ArrayPool<char>.Shared.Rent(bytes.Length);
+        var length = 0;
         while (!bytes.IsEmpty)
         {
-            if (Rune.DecodeFromUtf8(bytes, out var rune, out var length) == OperationStatus.Done)
+            var status = Utf8.ToUtf16(bytes, chars.AsSpan(length), out var read, out var written, replaceInvalidSequences: false);
+            length += written;
+            if (status == OperationStatus.InvalidData)
             {
-                text.Append(rune);
-            }
-            else
-            {
-                length = 1;
-                text.Append((char)(SurrogateBase + bytes[0]));
+                chars[length++] = (char)(SurrogateBase + bytes[read++]);
             }
 
-            bytes = bytes[length..];
+            bytes = bytes[read..];
         }
 
-        return text.ToString();
+        var text = new string(chars, startIndex: 0, length);
+        ArrayPool<char>.Shared.Return(chars);
+        return text;
     }
 
     public static byte[] Encode(string text)

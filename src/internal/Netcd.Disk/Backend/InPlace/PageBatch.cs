@@ -14,7 +14,7 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
 
     private readonly List<(long First, int Pages)> _written = [];
     private readonly List<(long First, int Pages)> _freed = [];
-    private readonly byte[] _buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
+    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
     private long _bufferOffset;
     private int _bufferedBytes;
     private long _unsyncedBytes;
@@ -53,17 +53,16 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
             _bufferOffset = offset;
         }
 
-        if (bytes <= _buffer.Length)
+        if (bytes > _buffer.Length)
         {
-            var target = _buffer.AsSpan(_bufferedBytes, bytes);
-            _bufferedBytes += bytes;
-            return node.WriteTo(target, (ulong)page);
+            var larger = ArrayPool<byte>.Shared.Rent(bytes);
+            ArrayPool<byte>.Shared.Return(_buffer);
+            _buffer = larger;
         }
 
-        var large = GC.AllocateUninitializedArray<byte>(bytes);
-        var written = node.WriteTo(large, (ulong)page);
-        Write(large);
-        return written;
+        var target = _buffer.AsSpan(_bufferedBytes, bytes);
+        _bufferedBytes += bytes;
+        return node.WriteTo(target, (ulong)page);
     }
 
     /// <summary>Whether a node would get a lower page if it were written again.</summary>
@@ -116,18 +115,15 @@ internal sealed class PageBatch(IFile file, PageAllocator allocator, int pageByt
 
     private void Flush()
     {
-        if (_bufferedBytes > 0)
+        if (_bufferedBytes == 0)
         {
-            Write(_buffer.AsSpan(0, _bufferedBytes));
-            _bufferedBytes = 0;
+            return;
         }
-    }
 
-    private void Write(ReadOnlySpan<byte> pages)
-    {
-        file.Write(_bufferOffset, pages);
-        _bufferOffset += pages.Length;
-        _unsyncedBytes += pages.Length;
+        file.Write(_bufferOffset, _buffer.AsSpan(0, _bufferedBytes));
+        _bufferOffset += _bufferedBytes;
+        _unsyncedBytes += _bufferedBytes;
+        _bufferedBytes = 0;
         if (_unsyncedBytes >= UnsyncedBytesMax)
         {
             Sync();

@@ -38,6 +38,11 @@ public abstract class SystemFiles
     /// <summary>Gives a file the owner, group, mode and access list of another. Returns false if it cannot give all of them.</summary>
     public virtual bool TryCopyAccess(string original, string path) => false;
 
+    /// <summary>Gives a file or directory the owner and group of a directory, as far as this process may. Follows no link.</summary>
+    public virtual void CopyOwner(string directory, string path)
+    {
+    }
+
     /// <summary>Returns an extended attribute of a file or directory; nothing if it has none.</summary>
     public virtual byte[] ReadAttribute(string path, string name) => [];
 

@@ -95,6 +95,31 @@ public sealed class V3CommandTests(V3CtlServer server) : IClassFixture<V3CtlServ
     }
 
     [Fact]
+    public async Task A_mirror_copies_to_a_destination_that_takes_only_small_requests()
+    {
+        using var directory = new TemporaryDirectory();
+        using var small = await ServerProcess.StartAsync(
+            ServerProgram.Etcd35, new() { DataDir = directory.Child("data"), Extra = ["--max-request-bytes=2000"] });
+        await Task.WhenAll(Enumerable.Range(0, 10).Select(number => PutAsync($"wide/{number}", new string('x', 1000))));
+
+        using var mirror = server.Start($"make-mirror --prefix wide/ {small.Options.ClientUrl}");
+
+        await Poll.UntilAsync(
+            "the last key is copied",
+            async () => await Netcdctl.RunAtAsync(small.Options.ClientUrl, "get", "wide/9") is { Output.Length: > 1000 } got ? got : null,
+            () => mirror.Errors);
+    }
+
+    [Fact]
+    public async Task An_import_with_its_arguments_swapped_names_their_order()
+    {
+        var run = await server.RunAsync("netcdctl import --api 3 '' keys.json");
+
+        Assert.Equal(
+            (ExitCode.BadArguments, "The name of the file is empty. It comes first, and then the key.\n"), (run.ExitCode, run.Errors));
+    }
+
+    [Fact]
     public async Task A_mirror_follows_a_transaction_that_deletes_all_keys_and_puts_one_back()
     {
         await PutAsync("zz/back", "old");

@@ -154,6 +154,11 @@ internal static class ImportCommand
 
     private static async Task<IReadOnlyList<SubtreeEntry>> ReadFileAsync(Invocation call, string file, bool isV3)
     {
+        if (file.Length == 0)
+        {
+            throw new CommandException(ExitCode.BadArguments, "The name of the file is empty. It comes first, and then the key.");
+        }
+
         try
         {
             call.Console.IsInputConsumed = file == "-";

@@ -14,7 +14,7 @@ internal static class MirrorCommand
     /// <summary>etcd's default for <c>--max-txn-ops</c>.</summary>
     private const int BatchPutsMax = 128;
 
-    /// <summary>Far below any <c>--max-request-bytes</c> in use.</summary>
+    /// <summary>Far below the default of <c>--max-request-bytes</c>.</summary>
     private const int BatchBytesMax = 64 * 1024;
 
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(30);
@@ -94,10 +94,7 @@ internal static class MirrorCommand
                 var puts = page.Kvs.Select(key => new PutRequest { Key = Rename(key.Key), Value = key.Value });
                 foreach (var batch in BatchesOf(puts, Math.Min(operationsMax, BatchPutsMax)))
                 {
-                    // In a transaction, the largest value that a put can store would be too large.
-                    await (batch is [var only]
-                        ? destination.Keys.PutAsync(only)
-                        : CommitAsync(destination, [.. batch.Select(static put => new RequestOp { RequestPut = put })]));
+                    await PutAsync(destination, batch);
                     Interlocked.Add(ref total, batch.Count);
                     step.Add(batch.Count);
                 }
@@ -136,7 +133,28 @@ internal static class MirrorCommand
         }
     }
 
-    /// <summary>Commits a transaction. Splits it if it exceeds the destination's limit, as the deletion of a large range does.</summary>
+    /// <summary>If the destination refuses the transaction, as for its size, each key gets the put that etcdctl sends.</summary>
+    private static async Task PutAsync(NetcdV3Client destination, List<PutRequest> puts)
+    {
+        if (puts.Count > 1)
+        {
+            try
+            {
+                await destination.Keys.TxnAsync(new() { Success = { puts.Select(static put => new RequestOp { RequestPut = put }) } });
+                return;
+            }
+            catch (NetcdV3Exception refusal) when (!refusal.IsTransient)
+            {
+            }
+        }
+
+        foreach (var put in puts)
+        {
+            await destination.Keys.PutAsync(put);
+        }
+    }
+
+    /// <summary>Commits one revision. Splits it if it exceeds the destination's limit, as the deletion of a large range does.</summary>
     private static async Task CommitAsync(NetcdV3Client destination, RequestOp[] requests)
     {
         try

@@ -1,4 +1,5 @@
 using Netcd.Disk.Files;
+using Netcd.Platform;
 
 namespace Netcd.Disk.Objects;
 
@@ -6,6 +7,9 @@ namespace Netcd.Disk.Objects;
 internal sealed class DirectoryObjectStore(string root) : IObjectStore
 {
     private const string TemporarySuffix = ".netcd-part";
+
+    /// <summary>The writer of the backup has created it, whereas anybody may own the root.</summary>
+    private const string WritersFolder = "bases";
 
     /// <summary>A temporary file of this age is one that a killed writer has left.</summary>
     private static readonly TimeSpan AbandonedAfter = TimeSpan.FromHours(1);
@@ -22,6 +26,7 @@ internal sealed class DirectoryObjectStore(string root) : IObjectStore
         {
             using (var file = _files.Open(temporary, FileOpenMode.CreatePrivate))
             {
+                GiveToWriter(temporary);
                 file.Write(offset: 0, content.Span);
                 file.Sync();
             }
@@ -100,7 +105,18 @@ internal sealed class DirectoryObjectStore(string root) : IObjectStore
         {
             CreateFolder(parent);
             _files.CreateDirectory(folder);
+            GiveToWriter(folder);
             _files.SyncDirectory(parent);
+        }
+    }
+
+    /// <summary>Root's <c>archive verify</c> or <c>archive keep</c> would otherwise leave what the writer cannot read.</summary>
+    private void GiveToWriter(string path)
+    {
+        var writers = Path.Combine(root, WritersFolder);
+        if (Environment.IsPrivilegedProcess && Directory.Exists(writers))
+        {
+            SystemFiles.Current.CopyOwner(writers, path);
         }
     }
 

@@ -51,11 +51,13 @@ internal static class RangeOrder
     private static bool IsWithin(long revision, long min, long max) =>
         (min == 0 || revision >= min) && (max == 0 || revision <= max);
 
-    /// <summary>A stable sort by one number for each record, since decoding a record costs far more than comparing.</summary>
+    /// <summary>A stable sort. Decodes each record only once, since decoding costs far more than comparing.</summary>
     private static void Sort(Span<KeyRecord> keys, SortTarget target, int sign, long neededKeys)
     {
+        var unsorted = keys.ToArray();
+        var prefixBytes = (int)Math.Max(SortedValueBytesMax / Math.Max(keys.Length, 1), PrefixBytesMin);
+        var (prefixes, sharedBytes) = target == SortTarget.Value ? ReadPrefixes(unsorted, prefixBytes) : ([], 0);
         var sortKeys = new SortKey[keys.Length];
-        byte[] buffer = [];
         for (var index = 0; index < keys.Length; index++)
         {
             var number = target switch
@@ -63,58 +65,27 @@ internal static class RangeOrder
                 SortTarget.Version => keys[index].Header.Version,
                 SortTarget.CreateRevision => keys[index].Header.CreateRevision,
                 SortTarget.ModRevision => keys[index].Header.ModRevision,
-                SortTarget.Value => FirstBytesOf(ReadValue(keys[index], ref buffer)),
+                SortTarget.Value => FirstBytesOf(prefixes[index].AsSpan(sharedBytes)),
                 _ => 0,
             };
             sortKeys[index] = new SortKey(sign < 0 ? ~number : number, index);
         }
 
         Array.Sort(sortKeys);
-        var unsorted = keys.ToArray();
+        if (target == SortTarget.Value)
+        {
+            SortTies(sortKeys, neededKeys, CompareValues);
+        }
+
         for (var index = 0; index < keys.Length; index++)
         {
             keys[index] = unsorted[sortKeys[index].Index];
         }
 
-        for (int start = 0, end = 0; target == SortTarget.Value && start < Math.Min(keys.Length, neededKeys); start = end)
+        int CompareValues(SortKey left, SortKey right)
         {
-            while (end < keys.Length && sortKeys[end].Number == sortKeys[start].Number)
-            {
-                end++;
-            }
-
-            if (end - start > 1)
-            {
-                SortByWholeValue(keys[start..end], sign, ref buffer);
-            }
-        }
-    }
-
-    /// <summary>A stable sort of values that begin alike.</summary>
-    private static void SortByWholeValue(Span<KeyRecord> keys, int sign, ref byte[] buffer)
-    {
-        var unsorted = keys.ToArray();
-        var prefixBytes = (int)Math.Max(SortedValueBytesMax / keys.Length, PrefixBytesMin);
-        var prefixes = new (byte[] Bytes, int Index)[keys.Length];
-        for (var index = 0; index < keys.Length; index++)
-        {
-            var value = ReadValue(keys[index], ref buffer);
-            prefixes[index] = (value[..Math.Min(value.Length, prefixBytes)].ToArray(), index);
-        }
-
-        try
-        {
-            prefixes.AsSpan().Sort(keys, Compare);
-        }
-        catch (InvalidOperationException failure) when (failure.InnerException is { } unreadable)
-        {
-            ExceptionDispatchInfo.Throw(unreadable);
-        }
-
-        int Compare((byte[] Bytes, int Index) left, (byte[] Bytes, int Index) right)
-        {
-            var order = left.Bytes.SequenceCompareTo(right.Bytes);
-            if (order == 0 && left.Bytes.Length == prefixBytes && left.Index != right.Index)
+            var order = prefixes[left.Index].SequenceCompareTo(prefixes[right.Index]);
+            if (order == 0 && prefixes[left.Index].Length == prefixBytes && left.Index != right.Index)
             {
                 order = unsorted[left.Index].ReadFields().Value.SequenceCompareTo(unsorted[right.Index].ReadFields().Value);
             }
@@ -123,8 +94,41 @@ internal static class RangeOrder
         }
     }
 
-    private static ReadOnlySpan<byte> ReadValue(KeyRecord record, ref byte[] buffer) =>
-        KeyValueFields.Read(record.ReadStored(ref buffer)).Value;
+    /// <summary>Returns the start of each value, and how many bytes all of them begin with, as JSON values often do.</summary>
+    private static (byte[][] Prefixes, int SharedBytes) ReadPrefixes(KeyRecord[] keys, int prefixBytes)
+    {
+        var (prefixes, sharedBytes) = (new byte[keys.Length][], prefixBytes);
+        byte[] buffer = [];
+        for (var index = 0; index < keys.Length; index++)
+        {
+            var value = KeyValueFields.Read(keys[index].ReadStored(ref buffer)).Value;
+            prefixes[index] = value[..Math.Min(value.Length, prefixBytes)].ToArray();
+            sharedBytes = value[..Math.Min(value.Length, sharedBytes)].CommonPrefixLength(prefixes[0]);
+        }
+
+        return (prefixes, sharedBytes);
+    }
+
+    /// <summary>Sorts each run of equal numbers, as far as the first keys need it.</summary>
+    private static void SortTies(SortKey[] sorted, long neededKeys, Comparison<SortKey> compare)
+    {
+        try
+        {
+            for (int start = 0, end = 0; start < Math.Min(sorted.Length, neededKeys); start = end)
+            {
+                while (end < sorted.Length && sorted[end].Number == sorted[start].Number)
+                {
+                    end++;
+                }
+
+                sorted.AsSpan(start..end).Sort(compare);
+            }
+        }
+        catch (InvalidOperationException failure) when (failure.InnerException is { } unreadable)
+        {
+            ExceptionDispatchInfo.Throw(unreadable);
+        }
+    }
 
     /// <summary>Returns a number that is ordered as the first eight bytes are.</summary>
     private static long FirstBytesOf(ReadOnlySpan<byte> value)

@@ -39,6 +39,9 @@ internal static partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Statx(SafeFileHandle file, string path, int flags, uint wanted, out FileStatus status);
 
+    [LibraryImport("libc", EntryPoint = "lchown", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int LChown(string path, uint user, uint group);
+
     [LibraryImport("libc", EntryPoint = "fchown")]
     public static partial int FChown(SafeFileHandle file, uint user, uint group);
 

@@ -113,6 +113,15 @@ internal sealed class LinuxFiles() : UnixFiles(CloseOnExec, DirectoryOnly)
         && LinuxCalls.Fcntl(file, SetLease, WriteLock) == 0
         && LinuxCalls.Fcntl(file, SetLease, NoLock) == 0;
 
+    public override void CopyOwner(string directory, string path)
+    {
+        using var from = OpenWith(directory, flags: 0);
+        if (StatusOf(from, WithOwners) is { } owners)
+        {
+            _ = LinuxCalls.LChown(path, owners.User, owners.Group);
+        }
+    }
+
     /// <remarks>The mode comes last, so that the wrong group never has its rights.</remarks>
     public override bool TryCopyAccess(string original, string path)
     {

@@ -165,13 +165,15 @@ internal sealed class ChainAppender : IAsyncDisposable
         string? deleted = null;
         try
         {
-            var noted = new LeftTimelines(_agent.Archive).ListNoted(Chain.Name.TimelineId);
-            var stored = Verification.Read(_agent.Archive, Chain.Name.TimelineId);
-            _agent.Progress.UpdateArchive(status => status with { LeftBehind = noted, Verifications = WithOwn(stored) });
             deleted = !_agent.Archive.ListAllBases().Any(name => name.Chain == newest.Chain && name.Index >= newest.Index)
                 ? $"base {newest.ManifestName}"
                 : FindMissingSegment(after: manifest.Head.Segments) is { } number ? $"segment {number} of chain {Chain.Name}"
                 : null;
+
+            // Last, so that a failure to read them hides no loss.
+            var noted = new LeftTimelines(_agent.Archive).ListNoted(Chain.Name.TimelineId);
+            var stored = Verification.Read(_agent.Archive, Chain.Name.TimelineId);
+            _agent.Progress.UpdateArchive(status => status with { LeftBehind = noted, Verifications = WithOwn(stored) });
         }
         catch (IOException)
         {

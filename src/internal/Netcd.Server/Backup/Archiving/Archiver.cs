@@ -378,14 +378,20 @@ internal sealed class Archiver(
         // A former writer may have finished a newer chain.
         var newest = await finder.FindNewestAsync(claim.History);
         session.BaseCheck.Set(BaseCheckInterval);
-        var verifications = await threads.CallAsync(() => Verification.Read(archive, name.Chain.TimelineId));
-        _status = _status with { Verifications = verifications };
         if (newest is not { } found || found.StartMs < name.Chain.StartMs)
         {
             Report(new ArchiveException($"its base {name.ManifestName} was deleted."));
         }
 
-        return newest == name.Chain;
+        if (newest != name.Chain)
+        {
+            return false;
+        }
+
+        // Last, so that a failure to read them hides no lost base.
+        var verifications = await threads.CallAsync(() => Verification.Read(archive, name.Chain.TimelineId));
+        _status = _status with { Verifications = verifications };
+        return true;
     }
 
     private async Task ReadLeftBehindAsync(OpenChain chain)

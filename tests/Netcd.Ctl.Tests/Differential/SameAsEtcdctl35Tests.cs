@@ -71,7 +71,8 @@ public sealed partial class SameAsEtcdctl35Tests
 
                 if (!isOriginal && Normalize(await call.RunAsync(placeholders, original: null), call) is var actual
                     && (call.Differs ? actual == expected[number] : actual != expected[number])
-                    && (isSameRelease || !DependsOnRelease(call, expected[number])))
+                    && (isSameRelease || !DependsOnRelease(call, expected[number]))
+                    && !await EqualsNextReadAsync(call, actual))
                 {
                     mismatches.Add($"{call.Line}\n  etcdctl: {expected[number]}  netcdctl: {actual}");
                 }
@@ -82,6 +83,11 @@ public sealed partial class SameAsEtcdctl35Tests
         }
 
         Assert.True(mismatches.Count == 0, string.Join('\n', mismatches));
+
+        // netcd commits its backend by the clock, which changes its size. So a read equals either etcdctl's before it, or that after it.
+        async Task<bool> EqualsNextReadAsync(V3Line call, CtlResult actual) =>
+            call is { IsRead: true, Differs: false }
+            && actual == Normalize(await call.RunAsync(placeholders, ServerProgram.Etcd35Tool), call);
     }
 
     [Theory]

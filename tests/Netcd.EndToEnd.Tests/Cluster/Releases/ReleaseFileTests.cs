@@ -37,7 +37,8 @@ public sealed class ReleaseFileTests : IDisposable
         Assert.Contains($"key-{Keys}", await RunAsync(TestServers.Netcdctl, "dump", "--data-dir", data), StringComparison.Ordinal);
         await RunAsync(TestServers.Netcdctl, "backup", "--data-dir", data, "--backup-dir", backup);
         await RunAsync(
-            TestServers.Netcdctl, "restore", "--data-dir", data, "--output-dir", restored, "--initial-cluster", $"n1={options.PeerUrl}");
+            TestServers.Netcdctl, "restore", "--data-dir", data, "--output-dir", restored, "--initial-cluster", $"n1={options.PeerUrl}",
+            "--bump-revision", "0");
 
         await AssertServedByBothAsync(options, hash);
         await AssertServedByBothAsync(options with { DataDir = backup, Extra = ["--force-new-cluster"] }, hash);
@@ -58,7 +59,9 @@ public sealed class ReleaseFileTests : IDisposable
         }
 
         await RunAsync(TestServers.Netcdctl, "verify", "--snapshot", theirs);
-        await RunAsync(TestServers.Netcdctl, "restore", "--snapshot", theirs, "--output-dir", restored, "--initial-cluster", cluster);
+        await RunAsync(
+            TestServers.Netcdctl, "restore", "--snapshot", theirs, "--output-dir", restored, "--initial-cluster", cluster,
+            "--bump-revision", "0");
         options = options with { DataDir = Path.Combine(restored, "n1") };
         using (await ServerProcess.StartAsync(TestServers.Netcd, options))
         {

@@ -71,8 +71,10 @@ public sealed class Rke2Tests
         await first.PutAsync(BootstrapKey);
 
         var learner = await first.AddLearnerAsync(second);
-        await StartAsync(site, second, "existing", [first, second], isReset: false);
-        await first.CallAsync("cluster/member/promote", learner); // Its leader may have listed the members before the promotion.
+        Launch(site, second, "existing", [first, second], isReset: false);
+        await second.WaitForProbeAsync(Probe);
+        await first.RetryAsync("cluster/member/promote", learner);
+        await second.WaitUntilHealthyAsync();
         Assert.Equal([first.Name, second.Name], await second.MemberNamesAsync());
 
         await Task.WhenAll(first.StopAsync(UnixSignal.Kill), second.StopAsync(UnixSignal.Kill));

@@ -145,6 +145,7 @@ internal static class MirrorCommand
             }
             catch (NetcdV3Exception refusal) when (!refusal.IsTransient)
             {
+                // A put that is refused too reports the reason.
             }
         }
 

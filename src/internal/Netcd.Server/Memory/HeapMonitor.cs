@@ -69,7 +69,7 @@ public sealed class HeapMonitor(IHeap heap, bool ownsProcess, TimeProvider time)
     private long _changedBytes;
     private long _allocatedBytes;
     private int _quietTicks;
-    private (long Awaited, int Steps)? _returning; // Goes on once a full collection has followed the awaited one.
+    private (long LastFull, int Steps)? _returning; // The next step waits for a full collection after that one.
     private int _ticks;
     private ulong? _lastApplied;
     private long _loadEntries;
@@ -258,8 +258,8 @@ public sealed class HeapMonitor(IHeap heap, bool ownsProcess, TimeProvider time)
     /// <summary>One full collection finds the garbage. The others only age the empty regions, so cheap ones go first.</summary>
     private void ReturnMemory(CollectionResult last)
     {
-        var (awaited, steps) = _returning!.Value;
-        if (last.Number == awaited)
+        var (lastFull, steps) = _returning!.Value;
+        if (last.Number == lastFull)
         {
             Collect(CollectionKind.Background);
         }
@@ -270,7 +270,7 @@ public sealed class HeapMonitor(IHeap heap, bool ownsProcess, TimeProvider time)
         else
         {
             var isYoung = steps < YoungCollectionsMax;
-            _returning = (isYoung ? awaited : last.Number, steps + 1);
+            _returning = (isYoung ? lastFull : last.Number, steps + 1);
             Collect(isYoung ? CollectionKind.Youngest : CollectionKind.Background);
         }
     }

@@ -14,7 +14,14 @@ internal sealed class ProcessHeap : IHeap
 
     public long CommittedBytes => GC.GetGCMemoryInfo().TotalCommittedBytes;
 
-    public long EmptyBytes => GC.GetGCMemoryInfo() is var last ? last.TotalCommittedBytes - last.HeapSizeBytes : 0;
+    public long EmptyBytes
+    {
+        get
+        {
+            var last = GC.GetGCMemoryInfo();
+            return last.TotalCommittedBytes - last.HeapSizeBytes;
+        }
+    }
 
     public int Collections => GC.CollectionCount(generation: 0);
 

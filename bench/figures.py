@@ -91,7 +91,7 @@ class Bench:
 
     def _run_load_test(self, source: str) -> dict[str, Figure]:
         overrides = f"{SMOKE_OPTIONS} {SMOKE_CLIENTS}" if self.is_smoke else ""
-        command = [str(LOAD_TEST / "bin/Release/net10.0/Netcd.LoadTest.dll"), "--netcd", str(self.netcd),
+        command = [str(LOAD_TEST / "bin/Release/net11.0/Netcd.LoadTest.dll"), "--netcd", str(self.netcd),
                    "--netcdctl", str(self.netcd.with_name("netcdctl")), "--rounds", str(self.rounds),
                    *f"{OPTIONS} --only {source} {overrides}".split()]
         output = subprocess.run(["dotnet", *command], cwd=ROOT, stdout=subprocess.PIPE, text=True, check=False).stdout

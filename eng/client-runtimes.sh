@@ -40,7 +40,7 @@ cat >"$work/app/app.csproj" <<PROJECT
     <PackageReference Include="Netcd.Client.V3" Version="$version" />
     <PackageReference Include="Netcd.Extensions.Client" Version="$version" />
     <PackageReference Include="Netcd.Extensions.Configuration" Version="$version" />
-    <PackageReference Include="Microsoft.Extensions.Hosting" Version="10.0.12" Condition="'\$(AppFramework)' != 'net8.0'" />
+    <PackageReference Include="Microsoft.Extensions.Hosting" Version="11.0.1" Condition="'\$(AppFramework)' != 'net8.0'" />
     <PackageReference Include="Microsoft.Extensions.Hosting" Version="8.0.1" Condition="'\$(AppFramework)' == 'net8.0'" />
     <!-- Analyze all of each library, not only what the program calls. -->
     <TrimmerRootAssembly Include="Netcd.Client;Netcd.Client.V3;Netcd.Extensions.Client;Netcd.Extensions.Configuration" />
@@ -76,5 +76,5 @@ check() { # framework, property that selects the kind of program, expected outpu
 
 check net8.0 PublishTrimmed '^ok: .NET 8\..*, JIT$'
 check net8.0 PublishAot '^ok: .NET 8\..*, native$'
-check net10.0 PublishAot '^ok: .NET 10\..*, native$'
-check net10.0 EmbeddedOn11 '^ok: .NET 11\..*, JIT$' https://127.0.0.1:21583
+check net11.0 PublishAot '^ok: .NET 10\..*, native$'
+check net11.0 EmbeddedOn11 '^ok: .NET 11\..*, JIT$' https://127.0.0.1:21583

@@ -26,7 +26,7 @@ grep --recursive --no-filename --only-matching --perl-regexp '\(\x60\K[^\x60]+(?
 # DocFX reads the API from each package's assembly, and its comments from the XML file beside it.
 for page in src/*/PACKAGE.md; do
     project=${page%/*}
-    dotnet build "$project" --framework net10.0 --output "$work/references" --verbosity quiet \
+    dotnet build "$project" --framework net11.0 --output "$work/references" --verbosity quiet \
         -p:RunAnalyzers=false -p:CopyLocalLockFileAssemblies=true
     cp "$work/references/${project#src/}".{dll,xml} "$work/packages"
 done

@@ -106,7 +106,7 @@ WRAPPER
 [ "$(id -u)" -eq 0 ] || { echo "etcd-e2e: run this as root: each test gets its own network namespace" >&2; exit 2; }
 if [ -z "$server" ]; then
     dotnet build src/Netcd -c Release --nologo -v quiet
-    server=$PWD/src/Netcd/bin/Release/net10.0/netcd
+    server=$PWD/src/Netcd/bin/Release/net11.0/netcd
 fi
 
 export -f run_test

@@ -7,7 +7,7 @@ set -eu -o pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 work=${NETCD_FUZZ_FOLDER:-$root/artifacts/fuzz}
 project=$root/bench/Netcd.Fuzz
-built=$project/bin/Release/net10.0
+built=$project/bin/Release/net11.0
 minutes=15
 
 fail() {

@@ -94,12 +94,12 @@ esac
 exec 9>&-
 if [ -z "${NETCD_PROGRAM:-}" ]; then
     dotnet build "$root/src/Netcd" --configuration Release --verbosity quiet --nologo
-    NETCD_PROGRAM=$root/src/Netcd/bin/Release/net10.0/netcd
+    NETCD_PROGRAM=$root/src/Netcd/bin/Release/net11.0/netcd
 fi
 NETCD_PROGRAM=$(realpath "$NETCD_PROGRAM")
 if [ -z "${NETCDCTL_PROGRAM:-}" ]; then
     dotnet build "$root/src/Netcd.Ctl" --configuration Release --verbosity quiet --nologo
-    NETCDCTL_PROGRAM=$root/src/Netcd.Ctl/bin/Release/net10.0/netcdctl
+    NETCDCTL_PROGRAM=$root/src/Netcd.Ctl/bin/Release/net11.0/netcdctl
 fi
 NETCDCTL_PROGRAM=$(realpath "$NETCDCTL_PROGRAM")
 export NETCD_PROGRAM NETCDCTL_PROGRAM

@@ -143,7 +143,7 @@ pack_tool() {
     rm -rf "$work/completions"
     mkdir -p "$work/completions"
     for shell in bash zsh fish powershell; do
-        dotnet src/Netcd.Ctl/bin/Release/net10.0/netcdctl.dll completion $shell >"$work/completions/netcdctl.$shell"
+        dotnet src/Netcd.Ctl/bin/Release/net11.0/netcdctl.dll completion $shell >"$work/completions/netcdctl.$shell"
     done
 }
 

@@ -1,5 +1,5 @@
-#:sdk Aspire.AppHost.Sdk@13.6.5
-#:package Nerdbank.MessagePack@1.3.88
+#:sdk Aspire.AppHost.Sdk@17.0.0
+#:package Nerdbank.MessagePack@1.4.104
 #:package Netcd.Aspire.Hosting@*
 #:package Netcd.Client.V3@*
 #:property PublishAot=false

@@ -1,5 +1,5 @@
 #:sdk Microsoft.NET.Sdk.Web
-#:package Microsoft.Extensions.ServiceDiscovery@10.11.1
+#:package Microsoft.Extensions.ServiceDiscovery@11.1.0
 #:package Netcd.Extensions.Configuration@*
 
 // Instances of a web service register under leases, and an HttpClient finds them by the service's name.

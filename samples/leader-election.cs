@@ -1,4 +1,4 @@
-#:package Microsoft.Extensions.Hosting@10.0.12
+#:package Microsoft.Extensions.Hosting@11.0.1
 #:package Netcd.Extensions.Client@*
 
 // Start this several times. Only the leader writes reports. When it exits, another process takes over at once.

@@ -19,7 +19,7 @@ DRIVE = WORK / "prefix/drive_c"
 NETCD = r"Z:\programs\win-x64\netcd.exe"
 NETCDCTL = r"Z:\programs\win-x64\netcdctl.exe"
 IN_PROCESS = r"Z:\programs\win-x64-in-process\in-process.exe"
-LINUX_NETCD = str(REPOSITORY / "src/Netcd/bin/Release/net10.0/netcd")
+LINUX_NETCD = str(REPOSITORY / "src/Netcd/bin/Release/net11.0/netcd")
 TIMEOUT_SECONDS = 120
 ENVIRONMENT = {
     "PATH": "/usr/sbin:/usr/bin", "HOME": "/state", "LANG": "C.UTF-8", "TERM": "xterm",

@@ -81,7 +81,7 @@ internal static class AgentCommand
 
         // A call to the object store cannot be canceled, and need not be awaited: etcd keeps what the backup lacks.
         await stopping.CancelAsync();
-        await Task.WhenAny(running, Task.Delay(BackupAgent.StopTimeout + TimeSpan.FromSeconds(1)));
+        await running.WaitAsync(BackupAgent.StopTimeout + TimeSpan.FromSeconds(1)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         log.Flush();
         signal.TerminateProcess();
         return 0;

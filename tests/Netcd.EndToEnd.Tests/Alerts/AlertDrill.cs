@@ -82,8 +82,14 @@ public abstract class AlertDrill(ITestOutputHelper output) : IAsyncLifetime
         var stopped = new TaskCompletionSource();
         var loop = Task.Run(async () =>
         {
-            while (await Task.WhenAny(stopped.Task, Task.Delay(TimeSpan.FromSeconds(pauseSeconds))) != stopped.Task)
+            while (true)
             {
+                await stopped.Task.WaitAsync(TimeSpan.FromSeconds(pauseSeconds)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (stopped.Task.IsCompleted)
+                {
+                    return;
+                }
+
                 await Retry.AttemptAsync(action);
             }
         });

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Primitives;
 using Netcd.Client.V3;
@@ -177,7 +176,7 @@ public sealed class V3ReloadTests
         Assert.Contains("the value of /app/Mail is not valid JSON", failure.Message, StringComparison.Ordinal);
         Assert.Equal("Logging:Level=Warning", Describe(optional));
         var contract =
-            (JsonTypeInfo<Dictionary<string, string>>)JsonSerializerOptions.Default.GetTypeInfo(typeof(Dictionary<string, string>));
+            JsonSerializerOptions.Default.GetTypeInfo<Dictionary<string, string>>();
         Assert.Equal("Warning", (await cluster.V3Client.GetJsonAsync("/app/Logging", contract))?["Level"]);
     }
 

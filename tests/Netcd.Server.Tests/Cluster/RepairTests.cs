@@ -493,7 +493,7 @@ public sealed class RepairTests
         var leader = await cluster.LeaderAsync();
         await cluster.TickUntilDoneAsync(
             leader.Proposals.ProposeRequestAsync(EntryKind.Alarm, request.WrittenMemory, int.MaxValue, default).AsTask());
-        await cluster.TickUntilAsync(() => cluster["a"].V3.Store.Alarms.List(AlarmKind.Corrupt).Any() == isRaised, "the alarm");
+        await cluster.TickUntilAsync(() => cluster["a"].V3.Store.Alarms.List(AlarmKind.Corrupt).Count > 0 == isRaised, "the alarm");
         await cluster.TickAsync(2);
     }
 

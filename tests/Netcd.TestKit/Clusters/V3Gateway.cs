@@ -52,15 +52,20 @@ public static class V3Gateway
     }
 
     /// <summary>Adds <c>root</c> and <c>app</c>, with their names as passwords. <c>app</c> owns these prefixes, or <c>app/</c>.</summary>
+    /// <remarks>
+    /// Root comes first. etcd up to 3.5 reads one entry past the end of its backend's buffer (<c>bucketBuffer.Range</c>). If a commit has
+    /// left root without its role there, behind <c>app</c>, root is denied after the next change of <c>app</c>.
+    /// </remarks>
     public static async Task EnableAuthAsync(this ProcessMember member, IReadOnlyList<string>? prefixes = null)
     {
+        await member.Running.AddUserAsync("root", password: "root", role: "root");
         await member.Running.AddUserAsync("app", password: "app", role: "app");
         foreach (var prefix in prefixes ?? ["app/"])
         {
             await member.Running.SetUpAsync("auth/role/grant", Permission("app", prefix, $"{prefix[..^1]}{(char)(prefix[^1] + 1)}"));
         }
 
-        await member.Running.EnableRootAsync(password: "root");
+        await member.Running.SetUpAsync("auth/enable", "{}");
     }
 
     /// <summary>Returns a token for <c>name:password</c>.</summary>

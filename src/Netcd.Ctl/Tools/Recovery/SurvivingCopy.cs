@@ -237,7 +237,9 @@ internal sealed record SurvivingCopy(
     public bool HasEntry(ulong index) => index <= Runs[0].Last || Runs.Any(run => run.First <= index && index <= run.Last);
 
     /// <summary>Whether it has seen the member of a copy publish itself; null if it does not list that member.</summary>
-    public bool? HasSeenRun(SurvivingCopy other) => Members.FirstOrDefault(member => member.Id == other.Member)?.ClientUrls.Any();
+    public bool? HasSeenRun(SurvivingCopy other) => Members.FirstOrDefault(member => member.Id == other.Member) is { } known
+        ? known.ClientUrls.Count > 0
+        : null;
 
     public bool IsOfOtherCluster(SurvivingCopy other) => Cluster is not "" && other.Cluster is not "" && Cluster != other.Cluster;
 

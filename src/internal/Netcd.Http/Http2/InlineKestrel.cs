@@ -17,7 +17,7 @@ namespace Netcd.Http.Http2;
 internal static class InlineKestrel
 {
     /// <summary>The release whose locks were read.</summary>
-    private const int KnownRelease = 10;
+    private const int KnownRelease = 11;
 
     /// <summary>A flush of less does not wait for the write loop.</summary>
     private const int ResponseBufferBytes = Slices.BytesMin;

@@ -13,7 +13,9 @@ internal static class CborTranscoder
 
     public static ReadOnlyMemory<byte> ToJson(ReadOnlyMemory<byte> value)
     {
-        var (reader, output) = (new CborReader(value, CborConformanceMode.Lax), new ArrayBufferWriter<byte>());
+        // The reader's own limit is lower than the budget's, and than the depth of some schemas of custom resources.
+        var options = new CborReaderOptions { ConformanceMode = CborConformanceMode.Lax, MaxDepth = int.MaxValue };
+        var (reader, output) = (new CborReader(value, options), new ArrayBufferWriter<byte>());
         using (var json = new Utf8JsonWriter(output))
         {
             Copy(reader, json, depth: 0);

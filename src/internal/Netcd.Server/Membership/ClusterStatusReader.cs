@@ -49,7 +49,8 @@ internal sealed class ClusterStatusReader(
     public async Task<ClusterStatus> ReadAsync()
     {
         var read = QueueRead();
-        await Task.WhenAny(read, completion, Task.Delay(DriverTimeout, time));
+        await ((Task)Task.WhenAny(read, completion)).WaitAsync(DriverTimeout, time)
+            .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         return read.IsCompleted ? await read : ReadPublished();
     }
 

@@ -86,7 +86,8 @@ public sealed class LearnerPromotion
         while (_membership.Self is { IsLearner: true } && AutoPromotionMark.IsOn(_membership.Id) && !end.IsCompleted
             && _time.GetElapsedTime(startedAt) < Timeout)
         {
-            await Task.WhenAny(Task.Delay(_options.HeartbeatInterval, _time), end);
+            await end.WaitAsync(_options.HeartbeatInterval, _time)
+                .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

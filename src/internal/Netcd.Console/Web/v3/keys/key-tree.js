@@ -23,6 +23,7 @@ const shortLoadsMax = 5;
 export class KeyNode {
   /** @type {KeyNode[]} In key order. */
   children = [];
+  depth = 0;
   isOpen = false;
   /** @type {Promise<void> | null} */
   loading = null;
@@ -42,7 +43,6 @@ export class KeyNode {
     this.parent = parent;
     this.key = key;
     this.isFolder = isFolder;
-    /** @type {number} */
     this.depth = parent ? parent.depth + 1 : 0;
     /** @type {Bytes | null} Where the next page starts; null once all children are read. */
     this.next = isFolder ? key || firstKey : null;

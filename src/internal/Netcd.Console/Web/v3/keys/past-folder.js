@@ -45,7 +45,7 @@ export async function readAtTime(scope, name, time, signal) {
   } catch (error) {
     const { status, message } = /** @type {any} */ (error);
     const reason = status === 401 ? t('backupForRoot') : message === '404 page not found' ? t('backupNeedsMember') : explain(error);
-    throw new Error(`${t(revision === null ? 'timeUnknown' : 'timeCompacted')} ${reason}`);
+    throw new Error(`${t(revision === null ? 'timeUnknown' : 'timeCompacted')} ${reason}`, { cause: error });
   }
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs the client packages in a program outside the checkout: trimmed on the .NET 8 runtime, and as native AOT for .NET 8 and 10.
+# Runs the client packages in a program outside the checkout: trimmed on .NET 8 and 10, and as native AOT for .NET 8 and 11.
 # On the .NET 11 runtime the program also hosts an embedded member, and the clients use that.
 #   eng/client-runtimes.sh SERVER        (the path of netcd)
 # Any trimming or AOT warning is an error. Needs gcc and openssl; NuGet supplies the runtimes. Uses the ports 21581 to 21584.
@@ -40,17 +40,16 @@ cat >"$work/app/app.csproj" <<PROJECT
     <PackageReference Include="Netcd.Client.V3" Version="$version" />
     <PackageReference Include="Netcd.Extensions.Client" Version="$version" />
     <PackageReference Include="Netcd.Extensions.Configuration" Version="$version" />
-    <PackageReference Include="Microsoft.Extensions.Hosting" Version="11.0.1" Condition="'\$(AppFramework)' != 'net8.0'" />
+    <PackageReference Include="Microsoft.Extensions.Hosting" Version="11.0.1" Condition="'\$(AppFramework)' == 'net11.0'" />
+    <PackageReference Include="Microsoft.Extensions.Hosting" Version="10.0.12" Condition="'\$(AppFramework)' == 'net10.0'" />
     <PackageReference Include="Microsoft.Extensions.Hosting" Version="8.0.1" Condition="'\$(AppFramework)' == 'net8.0'" />
     <!-- Analyze all of each library, not only what the program calls. -->
     <TrimmerRootAssembly Include="Netcd.Client;Netcd.Client.V3;Netcd.Extensions.Client;Netcd.Extensions.Configuration" />
   </ItemGroup>
-  <!-- The SDK cannot compile for a later .NET, but it can publish with that runtime, as if the program had rolled forward. -->
-  <PropertyGroup Condition="'\$(EmbeddedOn11)' == 'true'">
-    <RuntimeFrameworkVersion>11.0.0</RuntimeFrameworkVersion>
+  <PropertyGroup Condition="'\$(Embedded)' == 'true'">
     <DefineConstants>EMBEDDED</DefineConstants>
   </PropertyGroup>
-  <ItemGroup Condition="'\$(EmbeddedOn11)' == 'true'">
+  <ItemGroup Condition="'\$(Embedded)' == 'true'">
     <FrameworkReference Include="Microsoft.AspNetCore.App" />
     <PackageReference Remove="Microsoft.Extensions.Hosting" />
     <PackageReference Include="Netcd.Embedded" Version="$version" />
@@ -76,5 +75,6 @@ check() { # framework, property that selects the kind of program, expected outpu
 
 check net8.0 PublishTrimmed '^ok: .NET 8\..*, JIT$'
 check net8.0 PublishAot '^ok: .NET 8\..*, native$'
-check net11.0 PublishAot '^ok: .NET 10\..*, native$'
-check net11.0 EmbeddedOn11 '^ok: .NET 11\..*, JIT$' https://127.0.0.1:21583
+check net10.0 PublishTrimmed '^ok: .NET 10\..*, JIT$'
+check net11.0 PublishAot '^ok: .NET 11\..*, native$'
+check net11.0 Embedded '^ok: .NET 11\..*, JIT$' https://127.0.0.1:21583

@@ -27,7 +27,8 @@ done
 for command in curl python3 gcc; do
     [ -x "/usr/bin/$command" ] || missing="$missing $command"
 done
-command -v npm >/dev/null 2>&1 || missing="$missing npm"
+# Debian's is too old for the linters and Azurite.
+[ "$(node --print 'parseInt(process.versions.node) >= 26' 2>/dev/null)" = true ] || fail "install Node.js 26 or later, from nodejs.org."
 # The tests tie each server's life to the test host's with setpriv.
 [ -x /usr/bin/setpriv ] || missing="$missing util-linux"
 # One test gives each member a network namespace of its own.

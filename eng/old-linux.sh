@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs a package that stands for etcd with RHEL 8's glibc and OpenSSL release, on the default CPU of QEMU, which lacks SSE4 and AVX.
+# Runs a package that stands for etcd with RHEL 8's glibc and OpenSSL release, on the oldest CPU that .NET supports, which lacks AVX.
 # Then runs it where only OpenSSL 4 is installed, also with ML-DSA keys, and installs and removes the RPM.
 # Run "eng/package.sh rpm linux-x64-baseline" first. Needs root, micromamba, qemu-user and rpm.
 set -Eeu -o pipefail
@@ -21,7 +21,7 @@ trap 'echo "old-linux: line $LINENO failed" >&2; tail "$work"/*/*.log >&2' ERR
 cd "$work"
 tarballs=("$artifacts"/packages/etcd-v*-linux-amd64.tar.gz)
 tar -xf "${tarballs[0]}" --strip-components 1
-old=(qemu-x86_64 -cpu qemu64 -L "$sysroot" -E "LD_LIBRARY_PATH=$sysroot/lib64:$artifacts/openssl-1.1/lib")
+old=(qemu-x86_64 -cpu Nehalem -L "$sysroot" -E "LD_LIBRARY_PATH=$sysroot/lib64:$artifacts/openssl-1.1/lib")
 
 start() {
     "${host[@]}" ../etcd --config-file "certs/members/n$1/netcd.yml" 2>>"n$1.log" &

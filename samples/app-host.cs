@@ -1,5 +1,4 @@
 #:sdk Aspire.AppHost.Sdk@17.0.0
-#:package Nerdbank.MessagePack@1.4.104
 #:package Netcd.Aspire.Hosting@*
 #:package Netcd.Client.V3@*
 #:property PublishAot=false

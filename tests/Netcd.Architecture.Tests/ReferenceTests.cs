@@ -19,7 +19,7 @@ public sealed class ReferenceTests
 
         // Level 1: the v2 store and HTTP, which format text as Go does; the data directory, which holds the Raft log and opaque bytes.
         ["Netcd.Store.V2"] = ["Netcd.GoText"],
-        ["Netcd.Mvcc"] = ["Netcd.Wire"],
+        ["Netcd.Mvcc"] = ["Netcd.GoText", "Netcd.Wire"],
         ["Netcd.Kubernetes"] = ["Netcd.Wire"],
         ["Netcd.Http"] = ["Netcd.GoText", "Netcd.Platform"],
         ["Netcd.Disk"] = ["Netcd.Wire", "Netcd.Raft", "Netcd.Platform"],

@@ -8,6 +8,7 @@ public sealed class GoBase64Tests
     [InlineData("Zm9v", "666F6F")]
     [InlineData("Zm9vZg==", "666F6F66")]
     [InlineData("Zm9vZh==", "666F6F66")] // The unused bits of the last digit need not be zero.
+    [InlineData("Zm9vZm/\n=\n", "666F6F666F")]
     [InlineData("\r\nZ\nm9vZg\n=\n=\n", "666F6F66")]
     public void Line_breaks_are_allowed_anywhere(string text, string bytes) =>
         Assert.Equal(bytes, Convert.ToHexString(GoBase64.Decode(text)));

@@ -73,6 +73,7 @@ public sealed class RefusedCertificateTests : IDisposable
     private static async Task UntilLoggedAsync(RecordingLog log, string text) => await Poll.UntilAsync(
         "the refusal is told", () => Task.FromResult(log.Has(text) ? "yes" : null), explain: () => log.All);
 
+    /// <summary>Closes each connection after its handshake.</summary>
     private static async Task RejectAllAsync(TcpListener listener, X509Certificate2 presented, CancellationToken stopped)
     {
         while (true)
@@ -82,17 +83,11 @@ public sealed class RefusedCertificateTests : IDisposable
             try
             {
                 await tls.AuthenticateAsServerAsync(
-                    new SslServerAuthenticationOptions
-                    {
-                        ServerCertificate = presented,
-                        ClientCertificateRequired = true,
-                        RemoteCertificateValidationCallback = static (_, _, _, _) => false,
-                    },
-                    stopped);
+                    new SslServerAuthenticationOptions { ServerCertificate = presented }, stopped);
             }
             catch (Exception failure) when (failure is AuthenticationException or IOException)
             {
-                // The client was rejected, or has disconnected.
+                // The client has disconnected.
             }
         }
     }

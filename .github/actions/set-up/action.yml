@@ -12,7 +12,7 @@ runs:
         global-json-file: global.json
     - uses: actions/setup-node@v4
       with:
-        node-version: 20
+        node-version: 26
     - if: inputs.release == 'true'
       uses: azure/setup-helm@v4
     - if: inputs.release == 'true'

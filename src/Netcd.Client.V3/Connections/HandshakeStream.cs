@@ -57,26 +57,29 @@ internal sealed class HandshakeStream(Stream inner, bool usesTls, bool hasCertif
 
     private async ValueTask<int> ReadFirstAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
+        var count = 0;
+        IOException? refusal;
         try
         {
-            var count = await inner.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
-            if (!buffer.IsEmpty)
+            count = await inner.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+            if (buffer.IsEmpty)
             {
-                // The first frame is SETTINGS, whose length is small: its first byte is zero.
-                _firstRead.TrySetResult(
-                    count == 0 ? Refusal(Closed)
-                    : buffer.Span[0] != 0 ? new IOException("The member does not speak HTTP/2 on this port.")
-                    : null);
+                return count;
             }
 
-            return count;
+            // The first frame is SETTINGS, whose length is small: its first byte is zero.
+            refusal = count == 0 ? Refusal(Closed)
+                : buffer.Span[0] != 0 ? new IOException("The member does not speak HTTP/2 on this port.")
+                : null;
         }
         catch (IOException failure)
         {
-            var refusal = Refusal(failure.GetBaseException().Message);
-            _firstRead.TrySetResult(refusal);
-            throw refusal;
+            refusal = Refusal(failure.GetBaseException().Message);
         }
+
+        // The read and the write fail alike, because HttpClient reports whichever it notices first.
+        _firstRead.TrySetResult(refusal);
+        return refusal is null ? count : throw refusal;
     }
 
     private async ValueTask WritePrefaceAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken)

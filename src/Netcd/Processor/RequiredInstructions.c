@@ -1,7 +1,13 @@
-// Linked into the native build for x86-64-v3 and run before its main. The .NET runtime refuses older processors as well, but
-// by an abort with a core dump; this names the file to install instead.
+// Linked into the native builds for x64 and run before their main. The .NET runtime refuses older processors as well, but by an abort
+// with a core dump; this says what to do.
 #include <cpuid.h>
+#include <string.h>
 #include <unistd.h>
+
+static void refuse(const char *message)
+{
+    _exit(write(STDERR_FILENO, message, strlen(message)) < 0 ? 2 : 1);
+}
 
 // Reads a feature bit directly: clang 14's __builtin_cpu_supports knows neither LZCNT nor MOVBE.
 static int has_in_ecx(unsigned int leaf, unsigned int bit)
@@ -12,21 +18,19 @@ static int has_in_ecx(unsigned int leaf, unsigned int bit)
 
 __attribute__((constructor)) static void require_instructions(void)
 {
-    static const char message[] =
-        "netcd: this processor lacks AVX2, BMI2, FMA, LZCNT or MOVBE, which this build of netcd needs. "
-        "Install the build named linux-x64-baseline, which does without them.\n";
+    if (!has_in_ecx(1, bit_SSE4_2) || !has_in_ecx(1, bit_POPCNT))
+    {
+        refuse("netcd: this processor lacks SSE4.2 or POPCNT, which every build of netcd needs. "
+               "In a virtual machine, choose the CPU model host.\n");
+    }
 
+#ifdef NEEDS_X86_64_V3
     __builtin_cpu_init();
-    if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("bmi2") && __builtin_cpu_supports("fma")
-        && has_in_ecx(0x80000001, bit_LZCNT) && has_in_ecx(1, bit_MOVBE))
+    if (!__builtin_cpu_supports("avx2") || !__builtin_cpu_supports("bmi2") || !__builtin_cpu_supports("fma")
+        || !has_in_ecx(0x80000001, bit_LZCNT) || !has_in_ecx(1, bit_MOVBE))
     {
-        return;
+        refuse("netcd: this processor lacks AVX2, BMI2, FMA, LZCNT or MOVBE, which this build of netcd needs. "
+               "Install the build named linux-x64-baseline, which does without them.\n");
     }
-
-    if (write(STDERR_FILENO, message, sizeof message - 1) < 0)
-    {
-        _exit(2); // Nobody reads it.
-    }
-
-    _exit(1);
+#endif
 }

@@ -12,6 +12,11 @@ public sealed class PermissionTests
 
     private readonly AuthStore _auth = new();
 
+    /// <summary>etcd applies this entry, so every member must.</summary>
+    [Fact]
+    public void A_hash_whose_base64_has_spare_bits_set_is_accepted() =>
+        Assert.Null(_auth.Apply("root", new V3Command.AuthChange(new(EntryKind.UserAdd) { User = "v", HashedPassword = "aGFzaB==" })));
+
     /// <summary>The model lists keys: each bound, the key after it, and one beyond all bounds.</summary>
     [Fact]
     public void A_range_is_allowed_exactly_if_each_of_its_keys_is()

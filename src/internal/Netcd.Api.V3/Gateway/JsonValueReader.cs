@@ -39,8 +39,7 @@ internal static class JsonValueReader
     {
         var standard = text.Replace('-', '+').Replace('_', '/');
         standard = text.Contains('=', StringComparison.Ordinal) ? standard : standard.PadRight((text.Length + 3) / 4 * 4, '=');
-        var bytes = new byte[standard.Length];
-        return !text.Any(char.IsWhiteSpace) && Convert.TryFromBase64String(standard, bytes, out var count) ? bytes[..count] : null;
+        return text.Any(char.IsWhiteSpace) ? null : GoBase64.TryDecode(standard);
     }
 
     public static string Text(JsonElement json, string type) => json.ValueKind switch

@@ -21,8 +21,7 @@ public sealed class PhysicalFileSystem : IFileSystem
     public IFile Open(string path, FileOpenMode use) => SystemErrors.Guard<IFile>(path, "open", () => use switch
     {
         FileOpenMode.Uncached => new UncachedFile(path, Files.OpenUnlocked(path, FileAccess.Read)),
-        FileOpenMode.Observe =>
-            new PhysicalFile(this, path, new FileStream(Files.OpenUnlocked(path, FileAccess.Read), FileAccess.Read, bufferSize: 0)),
+        FileOpenMode.Observe => new PhysicalFile(this, path, Observe(path)),
         FileOpenMode.Read => new PhysicalFile(this, path, Files.Open(path, FileAccess.Read)),
         FileOpenMode.Edit => new PhysicalFile(this, path, Files.Open(path, FileAccess.ReadWrite)),
         _ => new PhysicalFile(this, path, Files.Create(path, isPrivate: IsAlwaysPrivate || use == FileOpenMode.CreatePrivate)),
@@ -119,4 +118,17 @@ public sealed class PhysicalFileSystem : IFileSystem
             return (FileAttributes?)null;
         }
     });
+
+    /// <summary>Opens a file that a user may have named. A read from a pipe would ignore its offset.</summary>
+    private static FileStream Observe(string path)
+    {
+        var stream = new FileStream(Files.OpenUnlocked(path, FileAccess.Read), FileAccess.Read, bufferSize: 0);
+        if (!stream.CanSeek)
+        {
+            stream.Dispose();
+            throw new IOException("it is a pipe, but it is not read from start to end: save it as a regular file first");
+        }
+
+        return stream;
+    }
 }

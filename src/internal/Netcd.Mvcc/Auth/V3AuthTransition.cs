@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.GoText;
 using Netcd.Mvcc.Commands;
 using Netcd.Wire;
 
@@ -128,11 +129,5 @@ public readonly record struct V3AuthTransition(V3AuthState State, V3Error? Error
     private static V3AuthState WithoutRole(V3AuthState state, V3User user, string role) =>
         state.WithUser(user.Name, user with { Roles = user.Roles.Remove(role) });
 
-    private static string? DecodeHash(string base64)
-    {
-        var bytes = new byte[base64.Length];
-        return base64.AsSpan().IndexOfAny(' ', '\t') < 0 && Convert.TryFromBase64String(base64, bytes, out var length)
-            ? Encoding.Latin1.GetString(bytes, 0, length)
-            : null;
-    }
+    private static string? DecodeHash(string base64) => GoBase64.TryDecode(base64) is { } hash ? Encoding.Latin1.GetString(hash) : null;
 }

@@ -50,11 +50,6 @@ public sealed class SavedSnapshot : IDisposable
                 ? throw new CompressedFileException(path, format)
                 : new SavedSnapshot(file);
         }
-        catch (NotSupportedException) // It cannot be read at an offset.
-        {
-            file.Dispose();
-            throw new IOException($"{path} is a pipe. A snapshot is not read from start to end, so it must be a regular file.");
-        }
         catch
         {
             file.Dispose();

@@ -26,7 +26,7 @@ internal static class PeerFailures
         _ => new PeerFailure("other", exception.GetBaseException().Message, Advice: null), // The outer one may only refer to it.
     };
 
-    /// <summary>Adds advice for a TLS connection that was just closed: SslStream sends no alert when it rejects a certificate.</summary>
+    /// <summary>Adds advice for a TLS connection that was just closed: not every server sends an alert for a certificate.</summary>
     private static PeerFailure WithCertificateAdvice(PeerFailure failure, Uri url) =>
         url.Scheme == Uri.UriSchemeHttps && failure is { Cause: "ended" or "reset", Advice: null }
             ? failure with

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
+using System.Net;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Netcd.Http.Http2;
 using Netcd.Http.Tests.Bridging;
@@ -80,6 +82,33 @@ public class Http2ServerTests
         Assert.Equal("gRPC", await client.RequestAsync(RawHttp2Client.Get("a", "/a")));
         Assert.Equal(Options.Runtime == Environment.Version, host.IsInline);
         Assert.Equal(host.IsInline ? [] : ["UnknownInternals"], log);
+    }
+
+    /// <summary><see cref="InlineKestrel"/> leaves a connection 4 KiB to encode them in. A frame holds 16 KiB.</summary>
+    [Fact]
+    public async Task Headers_and_trailers_of_any_length_arrive_whole()
+    {
+        static string TextOf(int length) => new('x', length);
+        await using var host = await BridgeHost.StartAsync(Options, static call =>
+        {
+            var text = TextOf(call.Request.Path.Value!.Length);
+            call.Response.Headers["first"] = text;
+            call.Response.AppendTrailer("last", text);
+            return call.Response.WriteAsync("body");
+        });
+        using var client = new HttpClient
+        {
+            DefaultRequestVersion = HttpVersion.Version20,
+            DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        };
+
+        foreach (var length in Enumerable.Range(4000, 110).Append(20_000).Append(1))
+        {
+            using var response = await client.GetAsync(new Uri(host.PlainHttp2Url, TextOf(length - 1)));
+
+            Assert.Equal([TextOf(length)], response.Headers.GetValues("first"));
+            Assert.Equal([TextOf(length)], response.TrailingHeaders.GetValues("last"));
+        }
     }
 
     /// <summary>Without <see cref="WriteLoopContext"/>, Kestrel's inline mode spins here for ever.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -22,6 +23,9 @@ internal static class InlineKestrel
     /// <summary>A flush of less does not wait for the write loop.</summary>
     private const int ResponseBufferBytes = Slices.BytesMin;
 
+    /// <summary>Kestrel's 16 KiB are a third of an idle connection. It borrows a buffer for a header that does not fit.</summary>
+    private const int HeaderBufferBytes = 4096;
+
     private const string Core = "Microsoft.AspNetCore.Server.Kestrel.Core";
     private const string Server = $"{Core}.KestrelServerImpl, {Core}";
     private const string Services = $"{Core}.Internal.ServiceContext, {Core}";
@@ -29,6 +33,11 @@ internal static class InlineKestrel
     private const string Stream = $"{Core}.Internal.Http2.Http2Stream, {Core}";
     private const string AnyOutput = $"{Core}.Internal.Http.IHttpOutputProducer, {Core}";
     private const string Output = $"{Core}.Internal.Http2.Http2OutputProducer, {Core}";
+    private const string FrameWriter = $"{Core}.Internal.Http2.Http2FrameWriter, {Core}";
+
+    /// <summary>No accessor returns a field of an internal type.</summary>
+    private static readonly FieldInfo? FrameWriterField =
+        Type.GetType(Output)?.GetField("_frameWriter", BindingFlags.Instance | BindingFlags.NonPublic);
 
     private static readonly PipeScheduler Queued = new RunQueueScheduler();
 
@@ -57,11 +66,23 @@ internal static class InlineKestrel
             response.MinimumSegmentSize, useSynchronizationContext: false);
         _ = SendWindowOf(OutputOf(stream));
         _hasSendWindow = true;
+        ShrinkHeaderBuffer(FrameWriterField?.GetValue(OutputOf(stream)) ?? throw new MissingFieldException());
     });
 
     /// <summary>Returns what a stream's window lets it send; null if no stream could be adopted.</summary>
     public static long? ReadSendWindow(IFeatureCollection stream) =>
         _hasSendWindow ? Volatile.Read(ref SendWindowOf(OutputOf(stream))) : null;
+
+    private static void ShrinkHeaderBuffer(object writer)
+    {
+        lock (WriteLockOf(writer))
+        {
+            if (HeaderBufferOf(writer).Length > HeaderBufferBytes)
+            {
+                HeaderBufferOf(writer) = new byte[HeaderBufferBytes];
+            }
+        }
+    }
 
     private static bool Try(Action access)
     {
@@ -95,6 +116,12 @@ internal static class InlineKestrel
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_streamWindow")]
     private static extern ref long SendWindowOf([UnsafeAccessorType(Output)] object output);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_writeLock")]
+    private static extern ref Lock WriteLockOf([UnsafeAccessorType(FrameWriter)] object writer);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_headerEncodingBuffer")]
+    private static extern ref byte[] HeaderBufferOf([UnsafeAccessorType(FrameWriter)] object writer);
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_options")]
     private static extern ref PipeOptions OptionsOf(Pipe pipe);

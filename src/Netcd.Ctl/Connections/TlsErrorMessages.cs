@@ -19,7 +19,7 @@ internal static class TlsErrorMessages
             : reason.StartsWith("x509: ", StringComparison.Ordinal) ? reason.Split(" [")[0]
             : Mentions("SSL routines:") && Mentions(Alert)
                 ? $"remote error: tls: {GoNameOf(reason[(reason.IndexOf(Alert, StringComparison.Ordinal) + Alert.Length)..])}"
-            : Mentions("frame size") ? "tls: first record does not look like a TLS handshake"
+            : Mentions("frame size") ? "tls: first record does not look like a TLS handshake (for a port without TLS, write http://)"
             : Mentions("(ResponseEnded)") ? "EOF"
             : null;
     }

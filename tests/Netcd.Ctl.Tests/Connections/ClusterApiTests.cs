@@ -123,6 +123,19 @@ public sealed class ClusterApiTests : IDisposable
         Assert.True(run.Status == 0, run.Errors);
     }
 
+    [Fact]
+    public async Task With_a_CA_a_plain_port_needs_its_scheme_and_the_error_says_so()
+    {
+        await StartAsync("netcd");
+        var url = _server!.Options.ClientUrl;
+        string[] command = ["--cacert", _files.Authority.File, "ls"];
+
+        var refused = await Netcdctl.RunAtAsync(new Uri(url).Authority, command);
+
+        Assert.Contains("for a port without TLS, write http://", refused.Errors, StringComparison.Ordinal);
+        Assert.Equal(0, (await Netcdctl.RunAtAsync(url, command)).ExitCode);
+    }
+
     private async Task StartAsync(string program, params string[] flags) => _server = await ServerProcess.StartAsync(
         program == "etcd" ? ServerProgram.Etcd : ServerProgram.Netcd(typeof(ClusterApiTests).Assembly),
         new ServerOptions { DataDir = _files.Child("data"), Extra = ["--bcrypt-cost=4", .. flags] });

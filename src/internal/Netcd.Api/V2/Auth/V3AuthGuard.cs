@@ -16,7 +16,8 @@ internal sealed class V3AuthGuard(Member member, V2Authorizer v2, BasicAuthentic
         + "of a v3 user with the role root";
 
     public const string ClosedAdvice = "v3 authentication is on, so the v2 API needs a login too: that of a v3 user with the role root, "
-        + "or of a v2 user if v2 authentication is on. To leave v2 to its own authentication, start every member with --enable-v2";
+        + "or of a v2 user if v2 authentication is on. To leave v2 to its own authentication, start every member with --enable-v2, "
+        + "or with enable-v2: true in its configuration file";
 
     /// <summary>Whether v2's keys, users and roles need a login, whatever v2 authentication says.</summary>
     public bool IsClosed => member.V3.IsAuthEnabled && !options.IsV2Requested;

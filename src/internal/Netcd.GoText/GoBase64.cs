@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.SharedSource;
 
 namespace Netcd.GoText;
 
@@ -8,30 +9,13 @@ namespace Netcd.GoText;
 public static class GoBase64
 {
     private const int GroupDigits = 4;
-    private const string Digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
     /// <exception cref="FormatException">The text is not base64. The message is Go's and includes the byte offset.</exception>
     public static byte[] Decode(string text) =>
         TryDecode(text) ?? throw new FormatException($"illegal base64 data at input byte {FindErrorOffset(Encoding.UTF8.GetBytes(text))}");
 
     /// <summary>Returns null if the text is not base64. The applier uses it, so its verdict on a text must never change.</summary>
-    public static byte[]? TryDecode(string text)
-    {
-        var bytes = new byte[text.Length / GroupDigits * 3];
-        return text.AsSpan().IndexOfAny(' ', '\t') < 0 && Convert.TryFromBase64String(WithoutUnusedBits(text), bytes, out var count)
-            ? bytes[..count]
-            : null;
-    }
-
-    /// <summary>Each padding character leaves two bits of the last digit unused. Go ignores them, whereas .NET requires zeros.</summary>
-    private static string WithoutUnusedBits(string text)
-    {
-        var end = text.AsSpan().TrimEnd("=\r\n").Length;
-        var unusedBits = 2 * Math.Min(text.AsSpan(end).Count('='), 2);
-        var digit = end > 0 ? Digits.IndexOf(text[end - 1], StringComparison.Ordinal) : -1;
-        var cleared = digit >> unusedBits << unusedBits;
-        return digit < 0 || digit == cleared ? text : $"{text.AsSpan(0, end - 1)}{Digits[cleared]}{text.AsSpan(end)}";
-    }
+    public static byte[]? TryDecode(string text) => text.AsSpan().IndexOfAny(' ', '\t') < 0 ? Base64Text.TryDecode(text) : null;
 
     /// <summary>Returns the error offset that Go reports. For an incomplete group, that is the start of the group.</summary>
     private static int FindErrorOffset(ReadOnlySpan<byte> text)
@@ -39,7 +23,7 @@ public static class GoBase64
         var digits = 0; // In the current group of four.
         for (var i = 0; i < text.Length; i++)
         {
-            if (Digits.Contains((char)text[i], StringComparison.Ordinal))
+            if (Base64Text.Digits.Contains((char)text[i], StringComparison.Ordinal))
             {
                 digits = (digits + 1) % GroupDigits;
             }

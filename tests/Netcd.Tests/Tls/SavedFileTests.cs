@@ -40,6 +40,17 @@ public sealed class SavedFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData("zB==", "CC")]
+    [InlineData("zB =\r\n= ", "CC")]
+    [InlineData("zMx=", "CCCC")]
+    public void The_unused_bits_of_a_block_are_ignored(string base64, string bytes)
+    {
+        var blocks = PemBlock.Read(Encoding.ASCII.GetBytes($"-----BEGIN X-----\n{base64}\n-----END X-----\n"));
+
+        Assert.Equal(bytes, Convert.ToHexString(Assert.Single(blocks).Data!));
+    }
+
+    [Theory]
     [InlineData("utf16 without a mark")]
     [InlineData("escaped")]
     [InlineData("base64")]

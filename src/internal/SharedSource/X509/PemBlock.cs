@@ -80,9 +80,7 @@ internal sealed record PemBlock(string Label, byte[]? Data, bool IsEncrypted = f
         var isEncrypted = label.StartsWith("ENCRYPTED", StringComparison.Ordinal)
             || (header >= 0 && body.AsSpan(0, header).Contains("Proc-Type", StringComparison.Ordinal)
                 && body.Contains("ENCRYPTED", StringComparison.Ordinal));
-        var data = new byte[base64.Length];
-        return new PemBlock(
-            label, Convert.TryFromBase64String(base64, data, out var length) && length > 0 ? data[..length] : null, isEncrypted);
+        return new PemBlock(label, Base64Text.TryDecode(base64) is { Length: > 0 } data ? data : null, isEncrypted);
     }
 
     /// <summary>Reads concatenated DER values, as <c>cat</c> produces them.</summary>

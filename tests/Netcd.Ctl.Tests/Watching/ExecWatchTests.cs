@@ -76,6 +76,31 @@ public sealed class ExecWatchTests : IDisposable
     }
 
     [Fact]
+    public async Task A_NUL_in_a_value_or_a_key_does_not_stop_the_watch()
+    {
+        using var run = await StartAsync("--recursive", "echo $ETCD_WATCH_KEY ${ETCD_WATCH_VALUE-none} >>log");
+
+        await run.Client.Keys.SetAsync("/watched/a\0b", "c\0d");
+
+        await WaitForLogLineAsync("/watched/a%00b none");
+        await Poll.UntilAsync("the user is told", () => run.Command.Errors.Contains("/watched/a%00b has a NUL", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_program_with_a_path_is_not_searched_in_PATH()
+    {
+        using var server = await ServerProcess.StartAsync(Server, new ServerOptions { DataDir = _directory.Child("data") });
+        using var client = new NetcdClient(new Uri(server.Options.ClientUrl));
+        await WriteAsync(client, "1");
+
+        var run = await NetcdctlProcess.ShellAsync(
+            $"cd '{_directory.Path}'; touch true; "
+                + $"netcdctl --endpoints {server.Options.ClientUrl} exec-watch --after-index 1 /watched -- ./true");
+
+        Assert.Contains("Permission denied", run.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task By_default_programs_run_concurrently()
     {
         using var run = await StartAsync("--recursive",

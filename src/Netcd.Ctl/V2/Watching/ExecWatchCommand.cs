@@ -72,12 +72,18 @@ internal static class ExecWatchCommand
 
     private static Process Start(Invocation call, string[] program, KeyEvent keyEvent)
     {
-        var start = new ProcessStartInfo(program[0], program[1..]) { UseShellExecute = false };
+        // If the file of a relative path is not executable, .NET would search PATH for that path.
+        var file = Path.GetFileName(program[0]) == program[0] ? program[0] : Path.GetFullPath(program[0]);
+        var start = new ProcessStartInfo(file, program[1..]) { UseShellExecute = false };
+        var key = keyEvent.Node.Key.Replace("\0", "%00", StringComparison.Ordinal);
         start.Environment["ETCD_WATCH_ACTION"] = ActionName.Of(keyEvent.Action);
         start.Environment["ETCD_WATCH_MODIFIED_INDEX"] = keyEvent.Node.ModifiedIndex.ToString(CultureInfo.InvariantCulture);
-        start.Environment["ETCD_WATCH_KEY"] = keyEvent.Node.Key;
+        start.Environment["ETCD_WATCH_KEY"] = key;
         var value = keyEvent.Node.Value ?? "";
-        if (Encoding.UTF8.GetByteCount(value) <= ValueLengthMax)
+        var obstacle = Encoding.UTF8.GetByteCount(value) > ValueLengthMax ? "is too long for a variable"
+            : value.Contains('\0', StringComparison.Ordinal) ? "has a NUL, which no variable can hold"
+            : null;
+        if (obstacle is null)
         {
             start.Environment[ValueVariable] = value;
         }
@@ -85,8 +91,7 @@ internal static class ExecWatchCommand
         {
             start.Environment.Remove(ValueVariable);
             call.Console.Errors.WriteLine(
-                $"The value of {keyEvent.Node.Key} is too long for a variable: {program[0]} starts without {ValueVariable}, and may get "
-                    + $"the key itself.");
+                $"The value of {key} {obstacle}: {program[0]} starts without {ValueVariable}, and may get the key itself.");
             call.Console.Errors.Flush();
         }
 

@@ -25,6 +25,11 @@ internal sealed class OutputFile : IDisposable
     /// <summary>Starts a file that is readable and seekable.</summary>
     public static OutputFile Create(string path)
     {
+        if (IsDescriptor(path) || IsDeviceOrPipe(path))
+        {
+            throw new IOException("it is a device or a pipe, which a file would replace: name a regular file");
+        }
+
         var part = path + PartSuffix;
         if (File.Exists(part) && SystemFiles.Current.IsReadableByOthers(part))
         {
@@ -40,7 +45,7 @@ internal sealed class OutputFile : IDisposable
     /// </summary>
     public static OutputFile Open(string path)
     {
-        if (path is "/dev/stdout" or "/dev/stderr" || path.StartsWith("/dev/fd/", StringComparison.Ordinal))
+        if (IsDescriptor(path))
         {
             return new OutputFile(Overwrite(path), path: null);
         }
@@ -121,6 +126,23 @@ internal sealed class OutputFile : IDisposable
         catch (IOException failure) when (failure.HResult == Busy)
         {
             CopyOver(path); // The file is a mount point, as with a container's volume of one file.
+        }
+    }
+
+    private static bool IsDescriptor(string path) =>
+        path is "/dev/stdout" or "/dev/stderr" || path.StartsWith("/dev/fd/", StringComparison.Ordinal);
+
+    /// <remarks>Opening a pipe for both directions does not wait for its other end.</remarks>
+    private static bool IsDeviceOrPipe(string path)
+    {
+        try
+        {
+            using var existing = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
+            return !IsRegular(existing);
+        }
+        catch (Exception unknown) when (IsFailure(unknown))
+        {
+            return false;
         }
     }
 

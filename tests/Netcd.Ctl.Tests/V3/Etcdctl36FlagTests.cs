@@ -121,6 +121,19 @@ public sealed class Etcdctl36FlagTests(V3CtlServer server) : IClassFixture<V3Ctl
     }
 
     [Fact]
+    public async Task A_snapshot_does_not_replace_a_pipe()
+    {
+        using var directory = new TemporaryDirectory();
+        var pipe = directory.Child("pipe");
+        await NetcdctlProcess.ShellAsync($"mkfifo {pipe}");
+
+        var refused = await server.RunAsync($"netcdctl snapshot save {pipe}");
+
+        Assert.Contains("name a regular file", refused.Errors, StringComparison.Ordinal);
+        Assert.Equal(0, (await NetcdctlProcess.ShellAsync($"test -p {pipe}")).Status);
+    }
+
+    [Fact]
     public async Task A_file_has_the_hash_of_its_member()
     {
         using var directory = new TemporaryDirectory();

@@ -139,7 +139,7 @@ compile() {
 pack_tool() {
     [ -n "$without_nuget" ] ||
         dotnet pack src/Netcd.Ctl --configuration Release --output "$packages" --verbosity quiet "-p:Version=$version" \
-            -p:ContinuousIntegrationBuild=true
+            -p:ContinuousIntegrationBuild=true "-p:DeterministicTimestamp=$SOURCE_DATE_EPOCH"
     rm -rf "$work/completions"
     mkdir -p "$work/completions"
     for shell in bash zsh fish powershell; do
@@ -151,7 +151,7 @@ pack_tool() {
 pack_libraries() {
     for library in "$@"; do
         dotnet pack "src/$library" --configuration Release --output "$packages" --verbosity quiet "-p:Version=$version" \
-            -p:ContinuousIntegrationBuild=true
+            -p:ContinuousIntegrationBuild=true "-p:DeterministicTimestamp=$SOURCE_DATE_EPOCH"
     done
 }
 

@@ -30,7 +30,8 @@ public sealed partial class PatroniSwapTests
         }
 
         await etcd.EnableV3AuthAsync();
-        using var patroni = Patroni.Start("a", directory.Child("a"), [options.ClientUrl], discoversMembers: true, retrySeconds: 60);
+        using var patroni = Patroni.Start(
+            "a", directory.Child("a"), [options.ClientUrl], discoversMembers: true, retrySeconds: 60, loopSeconds: 4);
         await Poll.UntilAsync(
             "PostgreSQL leads", async () => await patroni.HasRoleAsync("leader") ? "yes" : null, () => patroni.Log, 4 * Poll.Deadline);
 
@@ -39,18 +40,25 @@ public sealed partial class PatroniSwapTests
         Assert.Equal((0, "MemberList,LeaseKeepAlive"), (check.Status, calls));
         Assert.DoesNotContain("release of etcd is unknown", check.Output, StringComparison.Ordinal);
 
+        // If its last member dies between a loop's read and its renewal, Patroni gives up the lock without a retry.
+        await WaitForLoopsAsync(patroni, count: 1);
         await etcd.KillAsync(); // A stop would wait for Patroni's watch.
         await Poll.UntilAsync("Patroni misses etcd", () => patroni.Log.Contains("Failed to get list of", StringComparison.Ordinal));
         using var netcd = await ServerProcess.StartAsync(Netcd, options with { Extra = [$"--auth-open-calls={calls}"] });
-        var swappedAt = patroni.Log.Length;
-        await Poll.UntilAsync(
-            "Patroni has renewed its lock twice",
-            () => Task.FromResult(patroni.Log[swappedAt..].Split("the leader with the lock").Length > 2 ? "yes" : null),
-            () => patroni.Log);
+        await WaitForLoopsAsync(patroni, count: 2);
 
-        Assert.DoesNotContain("demot", patroni.Log, StringComparison.OrdinalIgnoreCase);
+        Assert.False(patroni.Log.Contains("demot", StringComparison.OrdinalIgnoreCase), $"{patroni.Log}\n{netcd.Log}");
         Assert.Equal((true, 1), (await patroni.HasRoleAsync("leader"), await patroni.TimelineAsync()));
         Assert.Equal(400, (await netcd.RequestAsync("POST", "/v3/maintenance/status", credentials: "", "{}")).Status);
+    }
+
+    private static async Task WaitForLoopsAsync(Patroni patroni, int count)
+    {
+        var start = patroni.Log.Length;
+        await Poll.UntilAsync(
+            "Patroni has renewed its lock",
+            () => Task.FromResult(patroni.Log[start..].Split("the leader with the lock").Length > count ? "yes" : null),
+            () => patroni.Log);
     }
 
     [GeneratedRegex(@"Patroni.* add (\w+) to --auth-open-calls")]

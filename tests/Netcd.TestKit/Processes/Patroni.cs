@@ -54,9 +54,10 @@ public sealed class Patroni : IDisposable
     /// <param name="discoversMembers">Whether it lists the members. It does so before its login, which authentication forbids.</param>
     /// <param name="section">The configuration section, which selects the API: <c>etcd</c> or <c>etcd3</c>.</param>
     /// <param name="retrySeconds">How long a primary stays one while its store does not respond.</param>
+    /// <param name="loopSeconds">How often it reads the store and renews its lock.</param>
     public static Patroni Start(
         string name, string directory, IEnumerable<string> clientUrls, bool discoversMembers, string section = "etcd3",
-        int retrySeconds = 10)
+        int retrySeconds = 10, int loopSeconds = 1)
     {
         var port = FreePorts.Take();
         var postgres = $"127.0.0.1:{FreePorts.Take()}";
@@ -75,7 +76,7 @@ public sealed class Patroni : IDisposable
               password: p
               {{(discoversMembers ? "" : "use_proxies: true")}}
             bootstrap:
-              dcs: { ttl: {{3 * retrySeconds}}, loop_wait: 1, retry_timeout: {{retrySeconds}} }
+              dcs: { ttl: {{3 * retrySeconds}}, loop_wait: {{loopSeconds}}, retry_timeout: {{retrySeconds}} }
               initdb: [ encoding: UTF8, no-sync ]
             postgresql:
               listen: "{{postgres}}"

@@ -1,9 +1,9 @@
-#:sdk Aspire.AppHost.Sdk@17.0.0
+#:package Aspire.Hosting.AppHost@17.0.0
 #:package Netcd.Aspire.Hosting@*
 #:package Netcd.Client.V3@*
-#:property PublishAot=false
 
 // An Aspire app host that runs netcd, and uses its connection string as a service would. A host with your own services would call Run.
+// Aspire needs its command line: either aspire, or the SDK's dnx, which downloads it, must be on PATH.
 
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Packages.Tests.Installing;
@@ -36,7 +37,9 @@ internal sealed class OutsideFolder : IDisposable
     {
         var environment = new Dictionary<string, string>
         {
-            ["PATH"] = SearchPath,
+            ["PATH"] = $"{SearchPath}:{RuntimeEnvironment.GetRuntimeDirectory()}../../..", // Aspire needs dnx from there.
+            ["ASPIRE_HOME"] = _directory.Child("aspire"),
+            ["ASPIRE_CLI_TELEMETRY_OPTOUT"] = "1",
             ["NUGET_PACKAGES"] = _directory.Child("cache"),
             ["DOTNET_NOLOGO"] = "1",
             ["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1",

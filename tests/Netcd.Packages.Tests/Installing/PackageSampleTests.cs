@@ -9,6 +9,8 @@ namespace Netcd.Packages.Tests.Installing;
 [Trait("Tier", "Release")]
 public sealed class PackageSampleTests
 {
+    private const string Hosting = "#:package Microsoft.Extensions.Hosting@";
+
     [Fact]
     public Task The_lock_sample_runs() => RunInClusterAsync("lock.cs", "The balance is 200.\n");
 
@@ -41,6 +43,9 @@ public sealed class PackageSampleTests
     {
         await using var cluster = await NetcdTestCluster.StartAsync();
         using var program = new StandaloneSample("leader-election.cs");
+        var source = program.Child("leader-election.cs");
+        await File.WriteAllLinesAsync(source, (await File.ReadAllLinesAsync(source)).Select(static line =>
+            line.StartsWith(Hosting, StringComparison.Ordinal) ? $"{Hosting}8.0.1" : line)); // Version 11 does not support .NET 8.
         await program.DotnetAsync(
             "build", "leader-election.cs", "--output", "out", "-p:TargetFramework=net8.0", "-p:PublishAot=false", "-p:UseAppHost=false",
             "-p:DisableTransitiveFrameworkReferenceDownloads=true");

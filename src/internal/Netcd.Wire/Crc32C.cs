@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace Netcd.Wire;
@@ -74,6 +75,7 @@ public static class Crc32C
         return powers;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)] // The native compiler would give up after a few of the calls in a block.
     private static uint Add(uint crc, ulong word) =>
         BitOperations.Crc32C(crc, BitConverter.IsLittleEndian ? word : BinaryPrimitives.ReverseEndianness(word));
 

@@ -97,8 +97,8 @@ internal abstract class V3Response
         }
         else if (count < record.StoredBytes)
         {
-            _shared ??= SharedValues.Hold(record);
-            if (!_shared.TryCopy(_content.Start, target, mayBlock, isListed))
+            if (!record.TryCopyFromMemory(_content.Start, target)
+                && !(_shared ??= SharedValues.Hold(record)).TryCopy(_content.Start, target, mayBlock, isListed))
             {
                 return false;
             }

@@ -25,6 +25,14 @@ internal sealed class ConnectionWindow(BatchingOutput output)
         return windowBytes <= pendingBytes ? 0 : Math.Min(windowBytes, output.MeasureFree()) - pendingBytes;
     }
 
+    /// <summary>Returns how much of the slices Kestrel can frame now. It flushes after each of them.</summary>
+    public int EstimateNextFlush()
+    {
+        const int BytesPerFramingByte = 1024;
+        var bytes = Math.Min(Volatile.Read(ref _windowBytes), Volatile.Read(ref _pendingBytes));
+        return (int)Math.Clamp(bytes + (bytes / BytesPerFramingByte), 0, LargeSlices.BufferBytes);
+    }
+
     public void OnWindowUpdate(int bytes) => Interlocked.Add(ref _windowBytes, bytes);
 
     public void OnSlice(int bytes) => Interlocked.Add(ref _pendingBytes, bytes);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
+using Netcd.Http.Connections;
 
 namespace Netcd.Http.Http2;
 
@@ -21,9 +22,9 @@ internal sealed class Http2Output(BatchingOutput inner, Http2Input input, PingPo
 
     private static ReadOnlySpan<byte> EnhanceYourCalm => [0, 0, 0, 11];
 
-    public override Memory<byte> GetMemory(int sizeHint = 0) => inner.GetMemory(sizeHint);
+    public override Memory<byte> GetMemory(int sizeHint = 0) => inner.GetMemory(RoomFor(sizeHint));
 
-    public override Span<byte> GetSpan(int sizeHint = 0) => inner.GetSpan(sizeHint);
+    public override Span<byte> GetSpan(int sizeHint = 0) => inner.GetSpan(RoomFor(sizeHint));
 
     public override void Advance(int bytes)
     {
@@ -53,6 +54,11 @@ internal sealed class Http2Output(BatchingOutput inner, Http2Input input, PingPo
     public override void Complete(Exception? exception = null) => inner.Complete(exception);
 
     public override ValueTask CompleteAsync(Exception? exception = null) => inner.CompleteAsync(exception);
+
+    /// <summary>Kestrel asks for a frame at a time. A buffer that doubled until it held a large slice would copy it once more.</summary>
+    private int RoomFor(int sizeHint) => inner.Unflushed.Length is > Slices.BytesMin and var writtenBytes && input.Window is { } window
+        ? Math.Max(sizeHint, window.EstimateNextFlush() - writtenBytes)
+        : sizeHint;
 
     private void Scan(Span<byte> frames)
     {

@@ -124,10 +124,12 @@ public readonly struct KeyRecord
     /// <summary>Returns all fields. May wait for the disk.</summary>
     public KeyValueFields ReadFields() => KeyValueFields.Read(ReadStored());
 
+    /// <summary>Copies a part of an external record. Returns false if its value is only in the file.</summary>
+    public bool TryCopyFromMemory(int start, Span<byte> part) => _values.Recent.TryCopy(Main, (uint)ValueWord, start, part);
+
     /// <inheritdoc cref="IValueFile.TryReadUnverified"/>
     internal bool TryCopyUnverified(int start, Span<byte> part, bool mayBlock) =>
-        _values.Recent.TryCopy(Main, (uint)ValueWord, start, part)
-        || _values.File?.TryReadUnverified(Revision, start, part, mayBlock) == true;
+        _values.File?.TryReadUnverified(Revision, start, part, mayBlock) == true;
 
     internal static int WordsFor(int inlineBytes, bool isExternal) =>
         LinkWords + ((inlineBytes + WordBytes - 1) / WordBytes) + (isExternal ? 1 : 0);
@@ -167,7 +169,7 @@ public readonly struct KeyRecord
         if (withValue && IsExternal && Main > _values.Recent.EvictedRevision)
         {
             var words = GC.AllocateUninitializedArray<long>(WordsFor(StoredBytes, isExternal: false));
-            if (_values.Recent.TryCopy(Main, (uint)ValueWord, offset: 0, MemoryMarshal.AsBytes(words.AsSpan(LinkWords))[..StoredBytes]))
+            if (TryCopyFromMemory(start: 0, MemoryMarshal.AsBytes(words.AsSpan(LinkWords))[..StoredBytes]))
             {
                 _words.AsSpan(_start, LinkWords).CopyTo(words);
                 words[3] = ((long)StoredBytes << 32) | (uint)words[3];

@@ -66,10 +66,7 @@ public sealed partial class SourceTests
         string[] switches = ["SOCKETS_INLINE_COMPLETIONS", "SocketThreads.CompleteInline(", "CompletesInline = true"];
 
         Assert.Equal(
-            [
-                "ClusterInquiry", "HttpListeners", "LeaseTtlService", "LimitedListenerFactory", "PeerHttp", "PeerTransport", "ProxyServer",
-                "SocketThreads",
-            ],
+            ["ClusterInquiry", "HttpListeners", "LimitedListenerFactory", "PeerHttp", "PeerTransport", "ProxyServer", "SocketThreads"],
             from project in Repository.Projects
             where project.IsSource
             from file in project.SourceFiles

@@ -34,7 +34,7 @@ public sealed class LeaseKeysTests
             Assert.Equal((model.Count, model.GetViewBetween(from, "z").Min), (keys.Count, found is null ? null : Text.Of(found)));
             if (step % 500 == 0)
             {
-                Assert.Equal(model.ToList(), keys.List().Select(static listed => Text.Of(listed.Span)));
+                Assert.Equal(model.ToList(), keys.Select(static listed => Text.Of(listed.Span)));
                 Assert.InRange(keys.MemoryBytes, model.Sum(static one => one.Length), model.Sum(static one => (4 * one.Length) + 100));
             }
         }
@@ -42,7 +42,7 @@ public sealed class LeaseKeysTests
         var copy = keys.Copy();
         model.ToList().ForEach(key => keys.Remove(Text.Bytes(key)));
         Assert.Equal((0, 0L), (keys.Count, keys.MemoryBytes));
-        Assert.Equal(model.ToList(), copy.List().Select(static listed => Text.Of(listed.Span)));
+        Assert.Equal(model.ToList(), copy.Select(static listed => Text.Of(listed.Span)));
 
         string NextKey() => random.Below(distinctKeys) is var number && number % 50 == 1 ? $"{number}".PadRight(number, 'x') : $"{number}";
     }

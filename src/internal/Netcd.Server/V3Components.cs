@@ -213,7 +213,7 @@ public sealed class V3Components
     }
 
     /// <summary>Creates the signal with which the driver wakes a watch stream.</summary>
-    public RevisionSignal CreateWatchSignal() => new(_threads, isShort: true);
+    public RevisionSignal CreateWatchSignal() => new(_threads);
 
     /// <summary>Drops the backlogs of watch streams that took spare memory. Returns the most that this can have freed.</summary>
     public long DropBacklogs() => Store.DropBacklogs(ChangeFeed.StepBytes);

@@ -1,10 +1,11 @@
+using Netcd.Server.Scheduling;
 using Netcd.Server.V3;
 
 namespace Netcd.Server.Tests.Reads;
 
 public sealed class RevisionSignalTests
 {
-    private readonly RevisionSignal _signal = new();
+    private readonly RevisionSignal _signal = new(DedicatedThreads.Instance);
 
     [Fact]
     public async Task The_next_change_wakes_all_waiters()

@@ -31,21 +31,19 @@ internal sealed class KvCalls(
         using var room = new Reservation();
         RpcErrors.ThrowIfFailed(await member.V3.Quota.ReserveAsync(room, request, call.CancellationToken));
         await PrefetchAsync(request, call);
-        return await raft.ProposeKeysAsync(request, completeInline: true, call);
+        return await raft.ProposeKeysAsync(request, call);
     }
 
     public async ValueTask<V3Result> DeleteRangeAsync(DeleteRangeRequest request, V3Call call)
     {
         KvRequestValidator.Check(request);
         await AuthorizeAsync(request, skipsRecheck: false, call);
-        return await raft.ProposeKeysAsync(request, completeInline: true, call);
+        return await raft.ProposeKeysAsync(request, call);
     }
-
-    public ValueTask<V3Result> TxnAsync(TxnRequest request, V3Call call) => TxnAsync(request, completeInline: true, call);
 
     /// <summary>Executes a transaction that another service has composed, as if the caller had sent it.</summary>
     public async ValueTask<V3Result.Txn> ExecuteAsync(Messages.TxnRequest composed, V3Call call) =>
-        (V3Result.Txn)await TxnAsync(MvccRequestCodec.DecodeTxn(composed.ToByteArray()), completeInline: false, call);
+        (V3Result.Txn)await TxnAsync(MvccRequestCodec.DecodeTxn(composed.ToByteArray()), call);
 
     public async ValueTask<IMessage> CompactAsync(Messages.CompactionRequest request, V3Call call)
     {
@@ -59,7 +57,7 @@ internal sealed class KvCalls(
         return new Messages.CompactionResponse { Header = headers.At(compacted.Revision) };
     }
 
-    private async ValueTask<V3Result> TxnAsync(TxnRequest request, bool completeInline, V3Call call)
+    public async ValueTask<V3Result> TxnAsync(TxnRequest request, V3Call call)
     {
         await member.Threads.SwitchFor(KvWorkEstimate.ToCheck(request), call.CancellationToken);
         KvRequestValidator.Check(request, options.TxnOpsMax);
@@ -91,7 +89,7 @@ internal sealed class KvCalls(
                 await CheckRevisionsAsync(request, call);
             }
 
-            result = await raft.ProposeKeysAsync(request, completeInline, call);
+            result = await raft.ProposeKeysAsync(request, call);
         }
 
         return result switch

@@ -31,8 +31,8 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
         where TResult : V3Result =>
         Unwrap<TResult>(await ProposeAsync(ProposalBody.Decode(field, request), keys: null, completeInline: false, call));
 
-    public ValueTask<V3Result> ProposeKeysAsync(MvccRequest request, bool completeInline, V3Call call) =>
-        ProposeAsync(ProposalBody.Of(request), request, completeInline, call);
+    public ValueTask<V3Result> ProposeKeysAsync(MvccRequest request, V3Call call) =>
+        ProposeAsync(ProposalBody.Of(request), request, completeInline: true, call);
 
     /// <summary>Waits until this member has applied every write that was acknowledged before the call.</summary>
     public async ValueTask WaitForReadIndexAsync(V3Call call)

@@ -23,9 +23,10 @@ internal sealed class ContenderKeys(Member member, KvCalls keys, LeaseCalls leas
     /// <summary>etcd looks for expired leases every 500 ms. A lease of one second that outlives this has been renewed.</summary>
     private static readonly TimeSpan EtcdRevokesWithin = TimeSpan.FromSeconds(2);
 
-    /// <summary>Reads a key with its value, on a thread that may wait if that takes the disk or a peer.</summary>
+    /// <summary>Reads a key with its value, on a thread that suits its size, and that may wait for the disk or a peer.</summary>
     public static async ValueTask<KeyValue> ReadAsync(KeyRecord record, IMemberThreads threads)
     {
+        await threads.SwitchFor(LongWork.ForResponse(items: 1, record.StoredBytes), CancellationToken.None);
         var stored = new byte[record.StoredBytes];
         if (!record.TryCopyTo(stored, mayBlock: false))
         {

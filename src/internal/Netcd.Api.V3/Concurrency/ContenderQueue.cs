@@ -7,6 +7,7 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.History;
 using Netcd.Mvcc.Requests;
 using Netcd.Mvcc.Watching;
+using Netcd.Platform;
 using Netcd.Server.Scheduling;
 using Netcd.Server.V3;
 
@@ -19,7 +20,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
     /// <summary>A larger revision may concern thousands of names, and each reads its own keys faster than all the changes.</summary>
     private const int AppliedChangesMax = 1000;
 
-    private readonly RevisionSignal _signal = new();
+    private readonly RevisionSignal _signal = new(threads);
     private readonly ConcurrentQueue<(QueueSubscriber Subscriber, bool IsAdded)> _posted = [];
     private readonly Dictionary<ByteString, Contender> _byKey = [];
     private readonly SortedSet<Contender> _ordered = new(Contender.Order);
@@ -63,6 +64,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
 
                 for (; posted > 0 && _posted.TryDequeue(out var post); posted--)
                 {
+                    await RunQueue.LeaveAsync(when: RunQueue.IsSliceOver);
                     await RegisterAsync(post.Subscriber, post.IsAdded);
                 }
 
@@ -93,6 +95,7 @@ internal sealed class ContenderQueue(MvccReader store, KeyRange keys, ResponseHe
             _needsLoad |= changes.Count > AppliedChangesMax;
             if (!_needsLoad && changes[0].Record.Revision.Main > _revision)
             {
+                await RunQueue.LeaveAsync(when: RunQueue.IsSliceOver);
                 await ApplyAsync(changes);
             }
         }

@@ -57,8 +57,8 @@ internal sealed record V3Method(
         Descriptor.Name is "Range" or "RangeStream" or "Put" or "DeleteRange" or "Txn" or "LeaseGrant" or "LeaseRevoke";
 
     /// <summary>Whether it may begin on the socket thread. Its handler then leaves that thread before long work.</summary>
-    public bool BeginsInline { get; } =
-        Descriptor.Name is "Range" or "Put" or "DeleteRange" or "Txn" or "Watch" or "LeaseKeepAlive" or "Status" or "MemberList";
+    public bool BeginsInline { get; } = Descriptor.Service.Name is "Lock" or "Election" || Descriptor.Name
+        is "Range" or "Put" or "DeleteRange" or "Txn" or "Watch" or "LeaseKeepAlive" or "LeaseTimeToLive" or "Status" or "MemberList";
 
     /// <summary>Whether a long call is a slow one. A stream or a lock lasts as long as the clients want.</summary>
     public bool IsTimed => !IsLongLived || IsKeyRequest;

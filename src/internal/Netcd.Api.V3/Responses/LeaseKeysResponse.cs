@@ -8,12 +8,12 @@ namespace Netcd.Api.V3.Responses;
 internal sealed class LeaseKeysResponse : V3Response
 {
     private readonly byte[] _head;
-    private readonly IReadOnlyList<ReadOnlyMemory<byte>> _keys;
-    private int _next = -1;
+    private readonly IEnumerable<ReadOnlyMemory<byte>> _keys;
+    private IEnumerator<ReadOnlyMemory<byte>>? _sent; // Null before the first part.
 
     /// <param name="head">The other fields.</param>
     /// <param name="keys">The keys of the lease.</param>
-    public LeaseKeysResponse(LeaseTimeToLiveResponse head, IReadOnlyList<ReadOnlyMemory<byte>> keys)
+    public LeaseKeysResponse(LeaseTimeToLiveResponse head, IEnumerable<ReadOnlyMemory<byte>> keys)
     {
         (_head, _keys) = (head.ToByteArray(), keys);
         Length = _head.Length + keys.Sum(static key => (long)FieldWriter.SizeOf(key.Length));
@@ -21,12 +21,14 @@ internal sealed class LeaseKeysResponse : V3Response
 
     protected override Content NextPart(ref FieldWriter framing)
     {
-        if (_next++ < 0)
+        if (_sent is null)
         {
+            _sent = _keys.GetEnumerator();
             return Content.Of(_head);
         }
 
-        var key = _keys[_next - 1];
+        _sent.MoveNext(); // The response ends with the last key.
+        var key = _sent.Current;
         framing.BeginMessage(LeaseTimeToLiveResponse.KeysFieldNumber, key.Length);
         return Content.Of(MemoryMarshal.TryGetArray(key, out var bytes) ? bytes : key.ToArray());
     }

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Runtime.InteropServices;
 
 namespace Netcd.Mvcc.Leases;
@@ -7,7 +8,7 @@ namespace Netcd.Mvcc.Leases;
 /// The keys are packed into sorted chunks, each after its length. A tree node and an array per key would take several times the memory,
 /// and cost a revocation two cache misses per key.
 /// </remarks>
-internal sealed class LeaseKeys
+internal sealed class LeaseKeys : IReadOnlyCollection<ReadOnlyMemory<byte>>
 {
     /// <summary>A larger chunk splits, unless it has only one key.</summary>
     private const int ChunkBytesMax = 1024;
@@ -89,7 +90,7 @@ internal sealed class LeaseKeys
     }
 
     /// <summary>Lists the keys. They are valid until the next change.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>> List()
+    public IEnumerator<ReadOnlyMemory<byte>> GetEnumerator()
     {
         foreach (var chunk in _chunks)
         {
@@ -99,6 +100,8 @@ internal sealed class LeaseKeys
             }
         }
     }
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     public LeaseKeys Copy()
     {

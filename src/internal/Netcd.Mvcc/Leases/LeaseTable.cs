@@ -51,17 +51,12 @@ public sealed class LeaseTable
     }
 
     /// <summary>Returns the keys attached to a lease in byte order, or none if the lease does not exist.</summary>
-    public IReadOnlyList<ReadOnlyMemory<byte>> KeysOf(long id)
+    public IReadOnlyCollection<ReadOnlyMemory<byte>> KeysOf(long id)
     {
-        LeaseKeys? copy;
         lock (_gate)
         {
-            copy = _leases.GetValueOrDefault(id)?.Keys?.Copy();
+            return _leases.GetValueOrDefault(id)?.Keys?.Copy() ?? [];
         }
-
-        var keys = new List<ReadOnlyMemory<byte>>(copy?.Count ?? 0);
-        keys.AddRange(copy?.List() ?? []);
-        return keys;
     }
 
     /// <summary>Returns the first key of a lease that is not below <paramref name="from"/>, in O(log n). Null if there is none.</summary>
@@ -99,7 +94,7 @@ public sealed class LeaseTable
                 _slots.RemoveLast();
             }
 
-            return entry?.Keys?.List() ?? [];
+            return entry?.Keys ?? [];
         }
     }
 

@@ -2,18 +2,12 @@ using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.V3;
 
-/// <summary>Wakes a watch stream when it has new revisions. Thread-safe.</summary>
+/// <summary>Wakes a watch stream, a lock or an election when it has new revisions. It may be notified under a lock. Thread-safe.</summary>
+/// <remarks>The waiter follows the driver on its thread, so it must leave that thread before long work.</remarks>
 /// <param name="threads">The member's scheduler.</param>
-/// <param name="isShort">Whether the waiter leaves its thread before long work, so that it may follow the driver on that thread.</param>
-public sealed class RevisionSignal(IMemberThreads threads, bool isShort)
+public sealed class RevisionSignal(IMemberThreads threads)
 {
     private InlineCompletion<bool>? _next;
-
-    /// <summary>Creates a signal whose waiters always resume on the thread pool, so it may be notified under a lock.</summary>
-    public RevisionSignal()
-        : this(DedicatedThreads.Instance, isShort: false)
-    {
-    }
 
     /// <summary>Completes on the next change. Get it before reading the current revision, or a change may be missed.</summary>
     public Task Next
@@ -26,7 +20,7 @@ public sealed class RevisionSignal(IMemberThreads threads, bool isShort)
                 return existing.Task;
             }
 
-            var created = new InlineCompletion<bool>(threads, isShort);
+            var created = new InlineCompletion<bool>(threads);
             return (Interlocked.CompareExchange(ref _next, created, comparand: null) ?? created).Task;
         }
     }

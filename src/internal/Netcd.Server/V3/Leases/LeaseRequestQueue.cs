@@ -7,6 +7,7 @@ namespace Netcd.Server.V3.Leases;
 /// <summary>Queues lease requests for the leader, and sends them with a few workers (decision 31). Thread-safe.</summary>
 /// <remarks>
 /// Equal requests that wait together are sent once. Only the workers retry, so the work during an outage does not grow with the clients.
+/// The callers resume on the thread that read the response.
 /// </remarks>
 /// <param name="leaders">Reports a new leader, which ends the wait for the old one.</param>
 /// <param name="readLimits">Returns how the present leader takes requests.</param>
@@ -30,16 +31,13 @@ internal sealed class LeaseRequestQueue<TRequest>(
     private readonly Queue<TRequest> _order = [];
     private int _workerCount;
 
-    /// <summary>Whether the callers resume on the thread that read the response.</summary>
-    public bool CompletesInline { get; init; }
-
     /// <summary>Returns the leader's response to a request that was sent after this call, or null after the timeout.</summary>
     /// <param name="request">The request.</param>
     /// <param name="startedAt">The timestamp from which the timeout counts.</param>
     /// <param name="cancellationToken">Ends the wait, and the retries.</param>
     public Task<LeaseTtl?> SendAsync(TRequest request, long startedAt, CancellationToken cancellationToken)
     {
-        var caller = new Caller(new InlineCompletion<LeaseTtl?>(threads, CompletesInline), startedAt, cancellationToken);
+        var caller = new Caller(new InlineCompletion<LeaseTtl?>(threads), startedAt, cancellationToken);
         lock (_gate)
         {
             Enqueue(request, [caller]);

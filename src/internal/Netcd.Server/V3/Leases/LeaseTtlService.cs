@@ -42,10 +42,7 @@ public sealed class LeaseTtlService
         _threads = options.Threads;
         _renewals = new(
             leaders, () => forwarder.SendsBatches ? (BatchesMax, LeaseMessages.BatchLeasesMax) : (SingleRequestsMax, 1), SendRenewalsAsync,
-            options.RequestTimeout, time, options.Threads)
-        {
-            CompletesInline = true,
-        };
+            options.RequestTimeout, time, options.Threads);
         _reads = new(
             leaders, static () => (SingleRequestsMax, 1), SendReadAsync, options.RequestTimeout, time, options.Threads);
 

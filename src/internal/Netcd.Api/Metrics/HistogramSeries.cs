@@ -1,3 +1,5 @@
+using Netcd.GoText;
+
 namespace Netcd.Api.Metrics;
 
 /// <summary>A histogram of durations in seconds: a count per bucket, and the sum.</summary>
@@ -7,6 +9,8 @@ internal sealed class HistogramSeries(ReadOnlySpan<KeyValuePair<string, object?>
 {
     private readonly long[] _counts = new long[bounds.Length + 1];
     private long _sumTicks;
+
+    private string[] FormattedBounds => field ??= [.. bounds.Append(double.PositiveInfinity).Select(GoFloat.FormatMetric)];
 
     public override void Record(double value)
     {
@@ -26,7 +30,7 @@ internal sealed class HistogramSeries(ReadOnlySpan<KeyValuePair<string, object?>
         for (var bucket = 0; bucket < _counts.Length; bucket++)
         {
             total += Interlocked.Read(ref _counts[bucket]);
-            text.Bucket(name, Labels, bucket < bounds.Length ? bounds[bucket] : double.PositiveInfinity, total);
+            text.Bucket(name, Labels, FormattedBounds[bucket], total);
         }
 
         text.Sample(name + "_sum", Labels, TimeSpan.FromTicks(Interlocked.Read(ref _sumTicks)).TotalSeconds);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 
 namespace Netcd.Api.Metrics;
 
@@ -45,17 +46,23 @@ internal abstract class MetricSeries(ReadOnlySpan<KeyValuePair<string, object?>>
 
     private static string TextOf(ReadOnlySpan<KeyValuePair<string, object?>> labels)
     {
-        var texts = new string[labels.Length];
-        for (var i = 0; i < labels.Length; i++)
+        var text = new DefaultInterpolatedStringHandler(literalLength: 0, formattedCount: 0, provider: null, stackalloc char[256]);
+        foreach (var (name, value) in labels)
         {
-            var value = string.Create(CultureInfo.InvariantCulture, $"{labels[i].Value}") // It may be a path.
-                .Replace("\\", @"\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)
-                .Replace("\n", @"\n", StringComparison.Ordinal);
-            texts[i] = $"{labels[i].Key}=\"{value}\"";
+            text.AppendLiteral(text.Text.IsEmpty ? "" : ",");
+            text.AppendLiteral(name);
+            text.AppendLiteral("=\"");
+            text.AppendLiteral(Escape(Convert.ToString(value, CultureInfo.InvariantCulture) ?? ""));
+            text.AppendLiteral("\"");
         }
 
-        return string.Join(',', texts);
+        return text.ToStringAndClear();
     }
+
+    /// <summary>A value may be a path.</summary>
+    private static string Escape(string value) => !value.AsSpan().ContainsAny('\\', '"', '\n') ? value
+        : value.Replace("\\", @"\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)
+            .Replace("\n", @"\n", StringComparison.Ordinal);
 }
 
 /// <summary>A counter series.</summary>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text.RegularExpressions;
@@ -36,6 +37,28 @@ public sealed partial class BackendCheckpointTests
             Assert.Equal(pair.First.Key, pair.Second.Key);
             Assert.Equal(pair.First.Value, pair.Second.Value);
         });
+    }
+
+    /// <summary>Covers a file within the first block of checksums, and one beyond it.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(40)]
+    [InlineData(2_000)]
+    public void A_file_is_written_in_one_pass_and_equals_the_stream(int count)
+    {
+        var (disk, pairs, stream) = (NewDisk(), Pairs(count), new ArrayBufferWriter<byte>());
+        var passes = 0;
+        var bucket = new BucketSource("key", take =>
+        {
+            passes++;
+            pairs.ForEach(pair => take(pair.Key, pair.Value));
+        });
+
+        BackendCheckpoint.Write(disk, FilePath, [bucket], consistentIndex: 9);
+
+        Assert.Equal(1, passes);
+        BackendCheckpoint.Write([bucket], consistentIndex: 9, stream);
+        Assert.Equal(stream.WrittenSpan, disk.ReadAll(FilePath));
     }
 
     [Fact]

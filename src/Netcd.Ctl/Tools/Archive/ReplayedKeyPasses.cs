@@ -8,7 +8,7 @@ using Netcd.Wire.Buckets;
 namespace Netcd.Ctl.Tools.Archive;
 
 /// <summary>Shows the writing of keys that a replay has rebuilt. Their scratch file has no <c>ProgressFileSystem</c>.</summary>
-/// <remarks>A database is measured before it is written, so the pass that takes long has a total.</remarks>
+/// <remarks>The keys are measured first, which reads no value, so that the pass that takes long has a total.</remarks>
 internal sealed class ReplayedKeyPasses(ProgressLine line)
 {
     private long? _bytes;
@@ -22,9 +22,21 @@ internal sealed class ReplayedKeyPasses(ProgressLine line)
 
     private BucketSource Count(BucketSource bucket) => bucket.Name != MvccBuckets.Keys ? bucket : bucket with
     {
-        Read = visit => Pass("writing the keys", bucket.Read, visit),
-        Measure = visit => Pass("measuring the keys", bucket.Measure ?? bucket.Read, visit),
+        Read = visit => Read(bucket, visit),
+        Measure = visit => Measure(bucket, visit),
     };
+
+    private void Measure(BucketSource keys, PairVisitor visit) => Pass("measuring the keys", keys.Measure ?? keys.Read, visit);
+
+    private void Read(BucketSource keys, PairVisitor visit)
+    {
+        if (_bytes is null)
+        {
+            Measure(keys, static (_, _) => { });
+        }
+
+        Pass("writing the keys", keys.Read, visit);
+    }
 
     private void Pass(string name, Action<PairVisitor> read, PairVisitor visit)
     {

@@ -130,7 +130,7 @@ internal static class RestoreCommand
                     IgnoresForce = ignoresForce,
                 };
                 using var step = call.Console.Progress.Begin("writing the members");
-                step.Passes = SnapshotRestore.PassesPerMember * targets.Length;
+                step.Passes = targets.Length > 1 ? targets.Length : null;
                 copy.WriteTo(
                     [.. targets.Zip(members.Select(initialMember => new WalMetadata(initialMember.Id, cluster)))], static _ => { });
             });

@@ -13,9 +13,6 @@ namespace Netcd.Ctl.Tools.Recovery;
 /// <remarks>The IDs and the log position are etcdutl's, so the members of one cluster may be restored with either program.</remarks>
 internal static class SnapshotRestore
 {
-    /// <summary>A new database is measured, and then written.</summary>
-    public const int PassesPerMember = 2;
-
     /// <exception cref="CommandException">A flag is invalid, the file is corrupt, or the directory cannot be written.</exception>
     public static async Task RunAsync(SnapshotRestoreOptions options, Terminal console)
     {
@@ -36,12 +33,13 @@ internal static class SnapshotRestore
             CheckHash(snapshot, options, console);
             snapshot.DataToRestore().UseRaised(options.BumpRevision, target.Path, v3 =>
             {
-                var contents = V3Contents.Read(v3.Buckets);
                 var log = SavedSnapshot.LogFor(members.Count);
                 using var step = console.Progress.Begin("writing the member");
-                step.Passes = PassesPerMember;
-                new DataCopy(log, members, Dialect.Etcd34, v3, v2Bump: 0) { RestoredFrom = [snapshot.DeriveClusterId()] }
-                    .WriteTo([(target, identity)], static _ => { });
+                var contents = V3Contents.CountDuring(v3.Buckets, buckets =>
+                    new DataCopy(log, members, Dialect.Etcd34, v3 with { Buckets = buckets }, v2Bump: 0)
+                    {
+                        RestoredFrom = [snapshot.DeriveClusterId()],
+                    }.WriteTo([(target, identity)], static _ => { }));
                 console.Errors.WriteLine(
                     $"restored snapshot {options.File} to {target.Path}, as member {identity.Member} of cluster {identity.Cluster}: "
                     + $"{contents}. A snapshot has no v2 keys.");

@@ -13,11 +13,27 @@ namespace Netcd.Ctl.Tools.Recovery;
 internal sealed record V3Contents(long Revision, int Keys, int Leases, IReadOnlyList<string> Alarms, V3AuthState Auth)
 {
     /// <exception cref="MvccFormatException">A pair is malformed.</exception>
-    public static V3Contents Read(IReadOnlyList<BucketSource> buckets)
+    public static V3Contents Read(IReadOnlyList<BucketSource> buckets) =>
+        CountDuring(buckets, static counted => counted.FirstOrDefault(IsOfKeys)?.Read(static (_, _) => { }));
+
+    /// <summary>Counts the keys while a function reads them all, which saves a pass over the database.</summary>
+    /// <inheritdoc cref="Read"/>
+    public static V3Contents CountDuring(IReadOnlyList<BucketSource> buckets, Action<IReadOnlyList<BucketSource>> read)
     {
         var store = StoredBuckets.Load(buckets, MvccLoader.Buckets.Where(name => name != MvccBuckets.Keys));
         var (revision, keys) = (store.CurrentRevision, new HashSet<string>(StringComparer.Ordinal));
-        StoredChange.ReadAll(buckets, change =>
+        read([.. buckets.Select(bucket => IsOfKeys(bucket) ? Counted(bucket) : bucket)]);
+        return new V3Contents(
+            revision, keys.Count, store.Leases.Count,
+            [.. store.Alarms.List(AlarmKind.None).Select(alarm => alarm.Name).Distinct()], store.Auth);
+
+        BucketSource Counted(BucketSource bucket) => new(bucket.Name, visit => bucket.Read((key, value) =>
+        {
+            Count(new StoredChange(key, value));
+            visit(key, value);
+        }));
+
+        void Count(StoredChange change)
         {
             revision = Math.Max(revision, change.Revision);
             if (change.IsTombstone)
@@ -28,10 +44,7 @@ internal sealed record V3Contents(long Revision, int Keys, int Leases, IReadOnly
             {
                 keys.Add(Encoding.Latin1.GetString(change.Key));
             }
-        });
-        return new V3Contents(
-            revision, keys.Count, store.Leases.Count,
-            [.. store.Alarms.List(AlarmKind.None).Select(alarm => alarm.Name).Distinct()], store.Auth);
+        }
     }
 
     public override string ToString() =>
@@ -48,4 +61,6 @@ internal sealed record V3Contents(long Revision, int Keys, int Leases, IReadOnly
         json.WriteNumber("roles", Auth.Roles.Count);
         json.WriteTexts("alarms", Alarms);
     }
+
+    private static bool IsOfKeys(BucketSource bucket) => bucket.Name == MvccBuckets.Keys;
 }

@@ -10,6 +10,7 @@ namespace Netcd.Disk.Backend;
 internal static class BackendBuilder
 {
     private const int FreelistPage = 2;
+    private const int HeaderBytes = BoltLayout.HeaderPages * BoltLayout.PageBytes;
 
     /// <summary>The buckets that etcd 3.4 requires.</summary>
     private static readonly string[] RequiredBuckets =
@@ -33,8 +34,18 @@ internal static class BackendBuilder
         var all = WithRequiredBuckets(buckets, consistentIndex);
         var counted = new BoltPageWriter(output: null);
         var root = WriteBuckets(all, counted, hasChecksums);
-        WriteHeaderPages(output, root.Page, counted.Count, hasChecksums);
+        output.Write(EncodeHeaderPages(root.Page, counted.Count, hasChecksums));
         WriteBuckets(all, new BoltPageWriter(output), hasChecksums);
+    }
+
+    /// <summary>Reads the buckets only once, and writes the same file with checksums, but with zeros in place of its header.</summary>
+    /// <returns>The header, for the caller to put at the start.</returns>
+    public static byte[] WriteWithoutHeader(IReadOnlyList<BucketSource> buckets, ulong consistentIndex, IBufferWriter<byte> output)
+    {
+        output.Write(new byte[HeaderBytes]);
+        var pages = new BoltPageWriter(output);
+        var root = WriteBuckets(WithRequiredBuckets(buckets, consistentIndex), pages, hasChecksums: true);
+        return EncodeHeaderPages(root.Page, pages.Count, hasChecksums: true);
     }
 
     /// <summary>Returns the size of the pages that <see cref="Write"/> writes with checksums.</summary>
@@ -101,11 +112,9 @@ internal static class BackendBuilder
         return root.Finish();
     }
 
-    private static void WriteHeaderPages(IBufferWriter<byte> output, ulong root, ulong pageCount, bool hasChecksums)
+    private static byte[] EncodeHeaderPages(ulong root, ulong pageCount, bool hasChecksums)
     {
-        const int Bytes = BoltLayout.HeaderPages * BoltLayout.PageBytes;
-        var head = output.GetSpan(Bytes)[..Bytes];
-        head.Clear();
+        var head = new byte[HeaderBytes];
         for (ulong transaction = 0; transaction <= BoltMeta.NewFileTransaction; transaction++)
         {
             var meta = new BoltMeta(BoltLayout.PageBytes, root, pageCount, transaction)
@@ -113,11 +122,11 @@ internal static class BackendBuilder
                 FreelistPage = FreelistPage,
                 HasSums = hasChecksums,
             };
-            meta.Encode().CopyTo(head[(int)meta.Offset..]);
+            meta.Encode().CopyTo(head.AsSpan((int)meta.Offset));
         }
 
         BoltLayout.WritePageHeader(
-            head[(FreelistPage * BoltLayout.PageBytes)..], FreelistPage, BoltLayout.FreelistFlag, count: 0, overflow: 0);
-        output.Advance(Bytes);
+            head.AsSpan(FreelistPage * BoltLayout.PageBytes), FreelistPage, BoltLayout.FreelistFlag, count: 0, overflow: 0);
+        return head;
     }
 }

@@ -6,6 +6,7 @@ using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.OldData;
 using Netcd.Disk.Snapshots;
+using Netcd.Wire;
 using Netcd.Wire.Buckets;
 
 namespace Netcd.Disk.Backend;
@@ -25,11 +26,18 @@ public static class BackendCheckpoint
         AtomicFile.Replace(fileSystem, path, file =>
         {
             var output = new FileBufferWriter(file, offset: 0);
-            Write(buckets, consistentIndex, output);
+            var pages = new ChecksumWriter(output);
+            var header = BackendBuilder.WriteWithoutHeader(buckets, consistentIndex, pages);
+            output.Flush();
+            file.Write(offset: 0, header);
+
+            var firstBlock = new byte[BackendChecksums.BlockBytes];
+            var firstChecksum = Crc32C.Update(0, firstBlock.AsSpan(0, file.Read(offset: 0, firstBlock)));
+            BackendChecksums.Write(output, [firstChecksum, .. pages.Finish().Skip(1)]);
             output.Flush();
         });
 
-    /// <summary>Writes the file's content, followed by checksums to detect later corruption.</summary>
+    /// <summary>Streams the same content: the pages, followed by checksums to detect later corruption.</summary>
     internal static void Write(IReadOnlyList<BucketSource> buckets, ulong consistentIndex, IBufferWriter<byte> output)
     {
         var pages = new ChecksumWriter(output);

@@ -12,11 +12,20 @@ public sealed class BoltFile
     private readonly BoltReader _reader;
 
     /// <param name="file">The file, which the caller keeps open while it reads the buckets.</param>
+    /// <param name="matchesHash">Whether a hash has vouched for all bytes, which saves a pass. Each node is verified as it is read.</param>
     /// <exception cref="DataDirectoryException">It is not a bbolt file, or fails netcd's checksums.</exception>
-    public BoltFile(IFile file)
+    public BoltFile(IFile file, bool matchesHash = false)
     {
         var reader = _reader = new BoltReader(file);
-        BackendChecksums.Verify(reader);
+        if (matchesHash)
+        {
+            BackendChecksums.VerifyRoot(reader);
+        }
+        else
+        {
+            BackendChecksums.Verify(reader);
+        }
+
         Bytes = reader.EndOffset;
         IsFromNetcd = reader.IsFromNetcd;
         IsCurrent = BackendSummary.Read(reader).IsCurrent;

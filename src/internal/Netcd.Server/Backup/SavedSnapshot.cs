@@ -21,6 +21,7 @@ public sealed class SavedSnapshot : IDisposable
     private static readonly string[] OldClusterBuckets = ["members", "members_removed", "cluster"];
 
     private readonly IFile _file;
+    private bool _matchesHash;
 
     private SavedSnapshot(IFile file) => _file = file;
 
@@ -28,7 +29,7 @@ public sealed class SavedSnapshot : IDisposable
     public bool HasHash => _file.Length > SHA256.HashSizeInBytes && _file.Length % SectorBytes == SHA256.HashSizeInBytes;
 
     /// <exception cref="DataDirectoryException">The file is not a database, or is corrupt.</exception>
-    public BoltFile Database => field ??= new BoltFile(_file);
+    public BoltFile Database => field ??= new BoltFile(_file, _matchesHash);
 
     /// <inheritdoc cref="V3Data.StorageVersion"/>
     public Version? StorageVersion => Disk.Backend.Schema.StorageVersion.Read(DataCopy.Files, _file.Path);
@@ -120,7 +121,8 @@ public sealed class SavedSnapshot : IDisposable
         ArrayPool<byte>.Shared.Return(buffer);
         var (stored, computed) = (new byte[SHA256.HashSizeInBytes], hash.GetHashAndReset());
         _file.Read(end, stored);
-        return stored.AsSpan().SequenceEqual(computed) ? null : (stored, computed);
+        _matchesHash = stored.AsSpan().SequenceEqual(computed);
+        return _matchesHash ? null : (stored, computed);
     }
 
     public void Dispose() => _file.Dispose();

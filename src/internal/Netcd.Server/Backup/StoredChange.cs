@@ -14,7 +14,8 @@ public readonly ref struct StoredChange
     private const int KeyField = 1;
     private const int ValueField = 5;
 
-    private StoredChange(ReadOnlySpan<byte> revision, ReadOnlySpan<byte> fields)
+    /// <summary>Decodes a pair of the bucket of the keys.</summary>
+    public StoredChange(ReadOnlySpan<byte> revision, ReadOnlySpan<byte> fields)
     {
         (Revision, IsTombstone) = (RevisionOf(revision), revision.Length > RevisionBytes);
         for (var reader = new ProtoReader(fields); reader.Next();)

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Writes src/Netcd/FirstMethods.txt: which methods of the native file a start and everyday requests call, in that order.
+"""Writes FirstMethods.txt of netcd and netcdctl: which methods of the native file a start and everyday requests call, in that order.
 
 The compiler puts them side by side. Else the 4,000 of them lie all over the file, and with each comes what lies around it: four
 times as much code in memory, and a slower start.
 
-    eng/package.sh linux-x64 && eng/first-methods.py     (then commit the list, and publish again)
+    eng/package.sh linux-x64 && eng/first-methods.py     (then commit the lists, and publish again)
 
 Worth a run after larger changes: methods that the list lacks only cost memory, and names that are gone do nothing. Needs Linux
 on an x64 processor, binutils, and the etcdctl of eng/install-test-tools.sh. Its servers listen on this machine only.
@@ -27,6 +27,10 @@ import urllib.request
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 BINARY = os.path.join(ROOT, "artifacts/native/linux-x64/netcd")
 LIST = os.path.join(ROOT, "src/Netcd/FirstMethods.txt")
+CTL_BINARY = os.path.join(ROOT, "artifacts/native/linux-x64/netcdctl")
+CTL_LIST = os.path.join(ROOT, "src/Netcd.Ctl/FirstMethods.txt")
+EVERYDAY_COMMANDS = (["put", "key", "1"], ["get", "key"], ["get", "", "--prefix"], ["del", "key"], ["lease", "grant", "60"],
+                     ["endpoint", "status"], ["member", "list"])
 
 BREAKPOINT = 0xCC
 TRACEME, CONT, GETREGS, SETREGS, SETOPTIONS = 0, 7, 12, 13, 0x4200  # Of ptrace(2), so with the next two.
@@ -57,7 +61,10 @@ def methods_of(symbols):
 
 
 def trace(command, requests, methods):
-    """Runs a server while another thread sends it requests. Returns the methods that it called, in the order of their first calls."""
+    """Runs a server while another thread sends it requests. Returns the methods that it called, in the order of their first calls.
+
+    Without requests, it runs a command to its end.
+    """
     start, size, names = methods
     server = os.fork()
     if server == 0:
@@ -78,6 +85,8 @@ def trace(command, requests, methods):
     called = {}
 
     def talk():
+        if requests is None:
+            return
         try:
             requests()
         finally:
@@ -177,10 +186,31 @@ def everyday_requests(url):
     for path in ("health", "version", "metrics", "v2/members", "v2/stats/self"):
         ask("GET", f"{url}/{path}")
     time.sleep(2)  # For the key that expires.
-    for arguments in (["put", "key", "1"], ["get", "key"], ["get", "", "--prefix"], ["del", "key"], ["lease", "grant", "60"],
-                      ["endpoint", "status"], ["member", "list"]):
+    for arguments in EVERYDAY_COMMANDS:
         subprocess.run(["etcdctl", "--endpoints", url, *arguments], env={**os.environ, "ETCDCTL_API": "3"},
                        stdout=subprocess.DEVNULL, check=True)
+
+
+def trace_commands(directory):
+    methods = methods_of(CTL_BINARY + ".dbg")
+    alone = Cluster(directory, 1)
+    server = subprocess.Popen(alone.commands[0], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    try:
+        wait_for(alone.clients[0])
+        commands = [*EVERYDAY_COMMANDS, ["endpoint", "health"], ["endpoint", "status", "-w", "json"], ["member", "list", "-w", "table"],
+                    ["lock", "name", "true"]]
+        os.environ["ETCDCTL_API"] = "3"
+        return [name for arguments in commands for name in trace([CTL_BINARY, "--endpoints", alone.clients[0], *arguments], None, methods)]
+    finally:
+        server.kill()
+        server.wait()
+
+
+def write(path, called):
+    called = list(dict.fromkeys(called))
+    with open(path, "w", encoding="utf-8") as file:
+        file.writelines(name + "\n" for name in called)
+    print(f"{len(called)} methods in {path}")
 
 
 def main():
@@ -200,10 +230,8 @@ def main():
             for other in others:
                 other.kill()
                 other.wait()
-    called = list(dict.fromkeys(called))
-    with open(LIST, "w", encoding="utf-8") as file:
-        file.writelines(name + "\n" for name in called)
-    print(f"{len(called)} methods")
+        write(LIST, called)
+        write(CTL_LIST, trace_commands(os.path.join(directory, "commands")))
 
 
 if __name__ == "__main__":

@@ -272,7 +272,8 @@ pack_tool
 for target in "$@"; do
     case "$target" in dotnet | image | rpm) continue ;; esac
     compile "$target"
-    [ "$target" != linux-x64 ] || eng/report-stale-methods.sh "$work/$target/netcd.dbg"
+    [ "$target" != linux-x64 ] || eng/report-stale-methods.sh "$work/$target/netcd.dbg" src/Netcd/FirstMethods.txt
+    [ "$target" != linux-x64 ] || eng/report-stale-methods.sh "$work/$target/netcdctl.dbg" src/Netcd.Ctl/FirstMethods.txt
     name="netcd-$version-$target"
     gather "$work/$name" "$target"
     archive "$work" "$name" "$name"

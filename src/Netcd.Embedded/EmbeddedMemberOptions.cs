@@ -18,6 +18,12 @@ public sealed class EmbeddedMemberOptions
     /// <summary>The client URLs to advertise. Empty, the default, means <see cref="ListenClientUrls"/>.</summary>
     public string AdvertiseClientUrls { get; set; } = "";
 
+    /// <summary>
+    /// The origins of the web pages that may use the API (<c>--cors</c>), such as <c>https://example.com</c>, or <c>*</c> for all. Empty,
+    /// the default, allows none.
+    /// </summary>
+    public string Cors { get; set; } = "";
+
     /// <summary>The URLs to listen on for peers. Default <c>http://127.0.0.1:2380</c>.</summary>
     public string ListenPeerUrls { get; set; } = "http://127.0.0.1:2380";
 

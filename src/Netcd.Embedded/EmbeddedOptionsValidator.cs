@@ -24,6 +24,8 @@ internal static class EmbeddedOptionsValidator
             .Concat(ProblemsOf(nameof(options.ListenPeerUrls), options.ListenPeerUrls, nameof(options.PeerTls), options.PeerTls))
             .Concat(UrlList.Parse(options.AdvertiseClientUrls).Select(UrlList.ProblemOf).OfType<string>()
                 .Select(problem => $"{nameof(options.AdvertiseClientUrls)}: {problem}."))
+            .Concat(UrlList.Parse(options.Cors).Where(static origin => !Api.Cors.IsOrigin(origin))
+                .Select(origin => $"{nameof(options.Cors)}: '{origin}' is neither * nor an origin like https://example.com."))
             .Concat(ProblemsOfCluster(options))
             .Concat(ProblemsOfTiming(options))
             .Concat(ProblemsOfRetention(options));

@@ -16,6 +16,12 @@ internal static class HostOptionsMapping
             Member = ToMemberOptions(options) with { DetectsPauses = time == TimeProvider.System },
             Api = new ApiOptions
             {
+                CorsOrigins = [.. UrlList.Parse(options.Cors)],
+                HostNames =
+                [
+                    .. UrlList.Parse($"{options.ListenClientUrls},{options.AdvertiseClientUrls}")
+                        .Select(static url => UrlList.ToHostUrl(url).Host),
+                ],
                 ClientCertAuth = options.ClientTls is { RequiresClientCertificate: true },
                 SetLogLevel = wanted => EmbeddedLog.LevelBelongsToHost(logger, wanted),
             },

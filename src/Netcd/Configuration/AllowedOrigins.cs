@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Netcd.Api;
 
 namespace Netcd.Configuration;
 
@@ -18,10 +19,7 @@ internal sealed class AllowedOrigins
         var origins = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         foreach (var origin in origins)
         {
-            var isOrigin = origin == "*"
-                || origin.StartsWith("http://", StringComparison.OrdinalIgnoreCase)
-                || origin.StartsWith("https://", StringComparison.OrdinalIgnoreCase);
-            if (!isOrigin)
+            if (!Cors.IsOrigin(origin))
             {
                 problem = $"URL scheme must be http or https: {origin} " +
                     "(give * or origins such as http://example.com, separated by commas)";

@@ -24,6 +24,14 @@ public sealed class Cors
         _hosts = new OwnHostNames([.. hostNames, .. origins.Select(OwnHostNames.NameOf)]);
     }
 
+    /// <summary>Whether a text may be in the list of allowed origins.</summary>
+    public static bool IsOrigin(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        return text == "*" || text.StartsWith("http://", StringComparison.OrdinalIgnoreCase)
+            || text.StartsWith("https://", StringComparison.OrdinalIgnoreCase);
+    }
+
     public void AddHeaders(HttpExchange exchange)
     {
         ArgumentNullException.ThrowIfNull(exchange);

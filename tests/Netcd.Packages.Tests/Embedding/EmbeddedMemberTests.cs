@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Client;
 using Netcd.Embedded;
@@ -19,6 +20,7 @@ public sealed class EmbeddedMemberTests
         { options => options.ListenClientUrls = "http://127.0.0.1:0", "has port 0" },
         { options => options.ListenPeerUrls = "http://127.0.0.1:2380/raft", "has a path" },
         { options => options.ListenPeerUrls = "https://127.0.0.1:2380", "PeerTls" },
+        { options => options.Cors = "example.com", "Cors: 'example.com'" },
         { options => options.ClientTls = WithoutKey(), "ClientTls has a certificate without its private key" },
         { options => options.PeerTls = WithoutKey(), "PeerTls has a certificate without its private key" },
         { options => options.InitialCluster = "a=http://127.0.0.1:1", "no member 'default'" },
@@ -106,6 +108,28 @@ public sealed class EmbeddedMemberTests
         }
 
         Assert.Equal((true, false), (log.Has(expected), log.Has(unexpected)));
+    }
+
+    [Theory]
+    [InlineData("", "https://app.example", HttpStatusCode.Forbidden)]
+    [InlineData("https://other.example, https://app.example/", "https://app.example", HttpStatusCode.Created)]
+    [InlineData("*", "https://app.example", HttpStatusCode.Created)]
+    [InlineData("", "http://store.example:2379", HttpStatusCode.Created)]
+    public async Task A_web_page_may_write_only_from_a_listed_origin_or_an_own_name(string cors, string origin, HttpStatusCode expected)
+    {
+        using var directory = new TemporaryDirectory();
+        var options = OptionsIn(directory);
+        (options.Cors, options.AdvertiseClientUrls) = (cors, "http://store.example:2379");
+        await using var member = await EmbeddedMember.StartAsync(options);
+        using var http = new HttpClient { Timeout = Poll.Deadline };
+        using var request = new HttpRequestMessage(HttpMethod.Put, new Uri(member.Endpoints[0], "/v2/keys/a?value=1"))
+        {
+            Headers = { { "Origin", origin }, { "Host", "store.example:2379" } },
+        };
+
+        using var response = await http.SendAsync(request);
+
+        Assert.Equal(expected, response.StatusCode);
     }
 
     private static EmbeddedTls WithoutKey()

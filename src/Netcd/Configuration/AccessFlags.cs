@@ -47,7 +47,8 @@ internal static class AccessFlags
         foreach (var flag in (Flag[])[.. Of(TlsFlags.Client), .. Of(TlsFlags.Peer)])
         {
             var name = flag.VariableName.Insert("ETCD_".Length, "CFG_");
-            if (variables.GetValueOrDefault(name, "") is { Length: > 0 } text && (flag is not Flag<bool> isOn || isOn.Read(text))
+            if (variables.GetValueOrDefault(name, "") is { Length: > 0 } text
+                && (flag is not Flag<bool> isOn || isOn.Read(text) || text.Equals("yes", StringComparison.OrdinalIgnoreCase))
                 && !IsChanged(flag, flags) && !IsCoveredBy(flags, flag))
             {
                 yield return $"{name} does not restrict access: only the scripts of Bitnami's image read it (give {flag} or "

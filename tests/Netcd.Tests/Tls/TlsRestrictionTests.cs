@@ -96,6 +96,8 @@ public sealed class TlsRestrictionTests : IDisposable
     [InlineData("ETCD_AUDIT_LOG", "audit", true)]
     [InlineData("ETCD_CFG_CLIENT_CERT_AUTH", "true", true)]
     [InlineData("ETCD_CFG_PEER_TRUSTED_CA_FILE", "ca", true)]
+    [InlineData("ETCD_CFG_CLIENT_CERT_AUTH", "yes", true)]
+    [InlineData("ETCD_CFG_CLIENT_CERT_AUTH", "no", false)]
     [InlineData("ETCD_CFG_CLIENT_CERT_AUTH", "false", false)]
     [InlineData("ETCD_CFG_NAME", "b", false)]
     [InlineData("ETCD_BACKUP_KEY_FILE", "key", false)] // There is no backup.

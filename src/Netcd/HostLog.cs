@@ -72,6 +72,12 @@ internal static partial class HostLog
     [LoggerMessage(EventId = 5019, Level = LogLevel.Information, Message = "authentication is on")]
     public static partial void AuthIsOn(ILogger logger);
 
+    [LoggerMessage(
+        EventId = 5060, Level = LogLevel.Warning,
+        Message = "the cluster has v2 keys or users, but this package serves no v2 API by default, so v2 clients get 404 "
+            + "(give --enable-v2, or --enable-v2=false if they are no longer used)")]
+    public static partial void V2DataIsHidden(ILogger logger);
+
     [LoggerMessage(EventId = 5010, Level = LogLevel.Critical, Message = "{Problem}")]
     public static partial void CannotStart(ILogger logger, string problem);
 

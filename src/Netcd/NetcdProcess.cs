@@ -18,6 +18,7 @@ using Netcd.Platform;
 using Netcd.Proxying;
 using Netcd.Rejoining;
 using Netcd.Server;
+using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Entries;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
@@ -425,6 +426,11 @@ internal sealed class NetcdProcess : IDisposable
         if (V2AuthRecords.IsEnabledIn(member.V2Store))
         {
             HostLog.AuthIsOn(_logger);
+        }
+
+        if (_settings.IsV2OffByDefault && V2Rollback.HasData(member.V2Store))
+        {
+            HostLog.V2DataIsHidden(_logger);
         }
 
         WriteReady();

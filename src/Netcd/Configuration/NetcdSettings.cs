@@ -105,6 +105,9 @@ internal sealed record NetcdSettings
 
     public required bool ServesV2 { get; init; }
 
+    /// <summary>Whether a drop-in package has turned the v2 API off, and not the operator.</summary>
+    public bool IsV2OffByDefault { get; private init; }
+
     /// <summary>Whether the v2 API is on because the operator said so, and not by default.</summary>
     public required bool IsV2Requested { get; init; }
 
@@ -188,6 +191,7 @@ internal sealed record NetcdSettings
             HostWhitelist = flags.Get(EtcdFlags.HostWhitelist) is { Length: > 0 } hosts ? hosts.Split(',') : ["*"],
             Dialect = dialect.Length > 0 ? dialect : null,
             ServesV2 = flags.Get(EtcdFlags.EnableV2) && !V2Deprecation.DisablesApi(flags.Get(V2Deprecation.Stage)),
+            IsV2OffByDefault = flags.IsSetBy<PackageDefaults>(EtcdFlags.EnableV2),
             V2Stage = flags.Get(V2Deprecation.Stage),
             IsV2Requested = flags.IsSet(EtcdFlags.EnableV2) && flags.Get(EtcdFlags.EnableV2),
             V3 = V3Settings.From(flags),

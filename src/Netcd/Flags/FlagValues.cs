@@ -18,6 +18,9 @@ internal sealed class FlagValues(params IReadOnlyList<FlagSource> sources)
     /// </summary>
     public string NameOf(Flag flag) => (SourceOf(ResolveAlias(flag)) ?? sources[0]).NameOf(ResolveAlias(flag));
 
+    public bool IsSetBy<TSource>(Flag flag)
+        where TSource : FlagSource => SourceOf(ResolveAlias(flag)) is TSource;
+
     public string TextOf(Flag flag) => SourceOf(ResolveAlias(flag))?.Values[ResolveAlias(flag)] ?? flag.DefaultText;
 
     public T Get<T>(Flag<T> flag)

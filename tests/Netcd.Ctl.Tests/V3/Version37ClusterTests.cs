@@ -118,6 +118,28 @@ public sealed class Version37ClusterTests : IDisposable
     }
 
     [Fact]
+    public async Task A_package_names_the_flag_that_serves_its_v2_keys_again()
+    {
+        using var package = new EtcdPackage(typeof(Version37ClusterTests).Assembly, "3.5");
+        var options = OptionsOf("data");
+
+        Assert.Equal((404, false), await ServeAsync("GET", "/v2/keys/a"));
+        Assert.Equal((201, false), await ServeAsync("PUT", "/v2/keys/a?value=1", "--enable-v2"));
+        Assert.Equal((404, true), await ServeAsync("GET", "/v2/keys/a"));
+        Assert.Equal((404, false), await ServeAsync("GET", "/v2/keys/a", "--enable-v2=false"));
+        Assert.Equal((200, false), await ServeAsync("GET", "/v2/keys/a", "--enable-v2"));
+
+        async Task<(int Status, bool Warns)> ServeAsync(string method, string path, params string[] flags)
+        {
+            using var server = await ServerProcess.StartAsync(package.Server, options with { Extra = flags });
+            await Poll.UntilLoggedAsync("ready to serve client requests", () => server.Log);
+            var response = await server.SendAsync(RawRequest.Create(method, path, [], body: ""));
+            await server.StopAsync();
+            return (response.Status, server.Log.Contains("v2 clients get 404 (give --enable-v2", StringComparison.Ordinal));
+        }
+    }
+
+    [Fact]
     public async Task The_etcdctl_of_a_package_prints_what_its_release_does()
     {
         using var of36 = new EtcdPackage(typeof(Version37ClusterTests).Assembly, "3.6");

@@ -59,8 +59,9 @@ public sealed record PointInTime
 
     /// <summary>Finds the span that has this point in time.</summary>
     /// <param name="timeline">The spans of one timeline, oldest first.</param>
+    /// <param name="timeFlag">The setting that advice names for a time.</param>
     /// <exception cref="ArchiveException">There is none. The message names the nearest points in time.</exception>
-    public ArchiveSpan FindIn(IReadOnlyList<ArchiveSpan> timeline)
+    public ArchiveSpan FindIn(IReadOnlyList<ArchiveSpan> timeline, string timeFlag = "--at")
     {
         if (timeline is [{ KeptAs: { } name } kept] && (Time is not null || IsBefore(kept.Last) || Revision > kept.Last.Revision))
         {
@@ -80,19 +81,19 @@ public sealed record PointInTime
             || ((Time > found.Last.Time || this == new PointInTime()) && (!isLast || found.Damage is not null));
         return !isLater ? found : throw new ArchiveException($"The backup does not have {this}. " + (
             !isLast ? $"It has a gap between {found.Last} and {timeline[count].First}.{DescribeStart(timeline[count])}"
-            : found.Damage is { } damage ? $"{damage} For the last moment before it, give --at {found.Last.TimeText}."
+            : found.Damage is { } damage ? $"{damage} For the last moment before it, give {timeFlag} {found.Last.TimeText}."
             : $"It ends at {found.Last}."));
     }
 
     /// <summary>Like <see cref="FindIn"/>, for a reader that cannot ask the cluster what it has written since.</summary>
     /// <exception cref="ArchiveException">Also if the backup has fallen silent before this time.</exception>
-    public ArchiveSpan FindVouchedIn(ArchiveStore archive, IReadOnlyList<ArchiveSpan> timeline)
+    public ArchiveSpan FindVouchedIn(ArchiveStore archive, IReadOnlyList<ArchiveSpan> timeline, string timeFlag = "--at")
     {
-        var span = FindIn(timeline);
+        var span = FindIn(timeline, timeFlag);
         return IsAfter(span.Last) && span.VouchedEnd(Heartbeat.Read(archive, span)) is var end && IsAfter(end)
             ? throw new ArchiveException(
-                $"The backup cannot vouch for {this}: it is complete only until {end}. For that moment, give --at {end.TimeText}. If the "
-                + "backup is running, it has this time within a minute.")
+                $"The backup cannot vouch for {this}: it is complete only until {end}. For that moment, give {timeFlag} {end.TimeText}. "
+                + "A running backup of 0.10.0 or later has this time within a minute.")
             : span;
 
         bool IsAfter(ArchivePoint point) => Time?.ToUnixTimeMilliseconds() > point.TimeMs + ClockRun.ToleranceMs;

@@ -163,6 +163,25 @@ public sealed class EtcdSnapshotTests : IDisposable
     }
 
     [Fact]
+    public async Task A_restore_that_meets_a_damaged_key_leaves_nothing_in_the_way_of_the_next()
+    {
+        var good = new SnapshotRestoreOptions(Unpack("3.5.30")) { DataDir = _directory.Child("new"), WalDir = _directory.Child("wal") };
+        var damaged = good with { File = _directory.Child("damaged"), SkipHashCheck = true };
+        var content = await File.ReadAllBytesAsync(good.File);
+        byte[] revisionAndTag = [0, 0, 0, 0, 0, 0, 0, 82, (byte)'_', 0, 0, 0, 0, 0, 0, 0, 0, 0x0A];
+        while (content.AsSpan().IndexOf(revisionAndTag) is >= 0 and var start)
+        {
+            content[start + revisionAndTag.Length - 1] = 0x0F;
+        }
+
+        await File.WriteAllBytesAsync(damaged.File, content);
+
+        await Assert.ThrowsAsync<CommandException>(() => SnapshotRestore.RunAsync(damaged, _console));
+        Assert.False(Path.Exists(good.DataDir) || Path.Exists(good.WalDir));
+        await SnapshotRestore.RunAsync(good, _console);
+    }
+
+    [Fact]
     public async Task Verify_checks_a_snapshot_file()
     {
         var file = Unpack("3.6.4");

@@ -11,6 +11,7 @@ internal sealed class StagedDirectory(DataDirectoryOptions target) : IDisposable
 
     private readonly string _staging = Path.Combine(target.Path, "netcdctl.part");
     private readonly bool _isNew = !Directory.Exists(target.Path);
+    private readonly bool _isWalNew = !Directory.Exists(target.WalPath);
     private bool _isPrepared;
 
     /// <summary>Creates the directory, and returns where to write.</summary>
@@ -66,6 +67,11 @@ internal sealed class StagedDirectory(DataDirectoryOptions target) : IDisposable
             foreach (var segment in Directory.Exists(target.WalPath) ? Directory.GetFiles(target.WalPath, "*.wal") : [])
             {
                 File.Delete(segment); // The directory was empty before.
+            }
+
+            if (_isWalNew && Directory.Exists(target.WalPath))
+            {
+                Directory.Delete(target.WalPath);
             }
 
             if (_isNew)

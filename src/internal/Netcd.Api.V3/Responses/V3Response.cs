@@ -97,7 +97,8 @@ internal abstract class V3Response
         }
         else if (count < record.StoredBytes)
         {
-            if (!record.TryCopyFromMemory(_content.Start, target)
+            // A shared copy lets the value outlast a compaction. A list would still lose its next value, and so saves that copy.
+            if (!(isListed && record.TryCopyFromMemory(_content.Start, target))
                 && !(_shared ??= SharedValues.Hold(record)).TryCopy(_content.Start, target, mayBlock, isListed))
             {
                 return false;

@@ -50,6 +50,15 @@ public sealed class LeaseTable
         }
     }
 
+    /// <summary>Returns about how many bytes <see cref="KeysOf"/> would copy.</summary>
+    public long MeasureKeysOf(long id)
+    {
+        lock (_gate)
+        {
+            return _leases.GetValueOrDefault(id)?.Keys?.MemoryBytes ?? 0;
+        }
+    }
+
     /// <summary>Returns the keys attached to a lease in byte order, or none if the lease does not exist.</summary>
     public IReadOnlyCollection<ReadOnlyMemory<byte>> KeysOf(long id)
     {

@@ -154,7 +154,12 @@ public sealed class LeaseTtlService
             return null;
         }
 
-        await _threads.SwitchFor(LongWork.ForResponse(withKeys ? _revisions.Leases.CountKeysOf(lease) : 0, bytes: 0), cancellationToken);
+        if (withKeys)
+        {
+            var work = LongWork.ForResponse(_revisions.Leases.CountKeysOf(lease), _revisions.Leases.MeasureKeysOf(lease));
+            await _threads.SwitchFor(work, cancellationToken);
+        }
+
         return Find();
 
         // Read the keys first: if the lease still exists afterwards, they were its keys.

@@ -191,7 +191,8 @@ internal sealed record NetcdSettings
             HostWhitelist = flags.Get(EtcdFlags.HostWhitelist) is { Length: > 0 } hosts ? hosts.Split(',') : ["*"],
             Dialect = dialect.Length > 0 ? dialect : null,
             ServesV2 = flags.Get(EtcdFlags.EnableV2) && !V2Deprecation.DisablesApi(flags.Get(V2Deprecation.Stage)),
-            IsV2OffByDefault = flags.IsSetBy<PackageDefaults>(EtcdFlags.EnableV2),
+            IsV2OffByDefault = flags.IsSetBy<PackageDefaults>(EtcdFlags.EnableV2)
+                && !V2Deprecation.DisablesApi(flags.Get(V2Deprecation.Stage)),
             V2Stage = flags.Get(V2Deprecation.Stage),
             IsV2Requested = flags.IsSet(EtcdFlags.EnableV2) && flags.Get(EtcdFlags.EnableV2),
             V3 = V3Settings.From(flags),

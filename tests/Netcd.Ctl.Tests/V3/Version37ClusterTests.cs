@@ -128,6 +128,7 @@ public sealed class Version37ClusterTests : IDisposable
         Assert.Equal((404, true), await ServeAsync("GET", "/v2/keys/a"));
         Assert.Equal((404, false), await ServeAsync("GET", "/v2/keys/a", "--enable-v2=false"));
         Assert.Equal((200, false), await ServeAsync("GET", "/v2/keys/a", "--enable-v2"));
+        Assert.Equal((404, false), await ServeAsync("GET", "/v2/keys/a", "--v2-deprecation=write-only"));
 
         async Task<(int Status, bool Warns)> ServeAsync(string method, string path, params string[] flags)
         {

@@ -16,7 +16,7 @@ internal sealed record V3Contents(long Revision, int Keys, int Leases, IReadOnly
     public static V3Contents Read(IReadOnlyList<BucketSource> buckets) =>
         CountDuring(buckets, static counted => counted.FirstOrDefault(IsOfKeys)?.Read(static (_, _) => { }));
 
-    /// <summary>Counts the keys while a function reads them all, which saves a pass over the database.</summary>
+    /// <summary>Counts the keys while a function reads them all, so that the database is read only once.</summary>
     /// <inheritdoc cref="Read"/>
     public static V3Contents CountDuring(IReadOnlyList<BucketSource> buckets, Action<IReadOnlyList<BucketSource>> read)
     {

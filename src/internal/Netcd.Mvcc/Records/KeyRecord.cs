@@ -129,7 +129,7 @@ public readonly struct KeyRecord
 
     /// <inheritdoc cref="IValueFile.TryReadUnverified"/>
     internal bool TryCopyUnverified(int start, Span<byte> part, bool mayBlock) =>
-        _values.File?.TryReadUnverified(Revision, start, part, mayBlock) == true;
+        TryCopyFromMemory(start, part) || _values.File?.TryReadUnverified(Revision, start, part, mayBlock) == true;
 
     internal static int WordsFor(int inlineBytes, bool isExternal) =>
         LinkWords + ((inlineBytes + WordBytes - 1) / WordBytes) + (isExternal ? 1 : 0);

@@ -3,7 +3,7 @@ using Netcd.Mvcc.Records;
 
 namespace Netcd.Mvcc.Values;
 
-/// <summary>Keeps one copy of each <c>KeyValue</c> from the file that responses are in the middle of. Thread-safe.</summary>
+/// <summary>Keeps one copy of each stored <c>KeyValue</c> that responses are in the middle of. Thread-safe.</summary>
 /// <remarks>
 /// A value in the file has one checksum, so it is first read whole. Its copy ends with its last response. Beyond a limit, the copy that was
 /// used longest ago is replaced by its <see cref="BlockChecksums"/>, and each further slice reads only its own bytes.

@@ -24,6 +24,9 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
     public void A_copy_leaves_a_timeline_whose_first_base_came_during_its_trial() => Run(seed: 121040032000015, BackupMistake.None);
 
     [Fact]
+    public void A_tag_that_a_former_leader_could_not_spread_begins_no_second_timeline() => Run(seed: 20849922000022, BackupMistake.None);
+
+    [Fact]
     [Trait("Tier", "Integration")]
     public void The_backup_keeps_its_invariants()
     {

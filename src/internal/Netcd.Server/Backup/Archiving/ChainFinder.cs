@@ -30,6 +30,7 @@ internal sealed class ChainFinder(
     /// <param name="mayWait">Whether it still waits for its peers: for their tags, or for the writes that it lacks.</param>
     public async Task<OpenChain?> FindAsync(bool mayWait)
     {
+        var term = choice.Term;
         var probe = await timeline.AskPeersAsync();
         if (!choice.MayUpload)
         {
@@ -60,6 +61,13 @@ internal sealed class ChainFinder(
                     $"history {newest[0].Chain.TimelineId} of this cluster is encrypted, and this member has no key, "
                     + "so it uploads nothing. "
                     + "Give it that --backup-key-file, or another --backup-url.");
+            }
+
+            // A member that has not responded may have a newer tag, which it could not spread. It must not win when it returns.
+            if (probe.HasQuorum && tag.Term < term)
+            {
+                await timeline.TakeAsync(tag with { Term = term });
+                return null;
             }
 
             // Once a majority has the tag, no later leader begins a second timeline.

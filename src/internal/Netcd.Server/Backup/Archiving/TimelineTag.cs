@@ -6,8 +6,8 @@ namespace Netcd.Server.Backup.Archiving;
 
 /// <summary>A cluster's identity in the backup. Of two that its members have, the one that was chosen later counts.</summary>
 /// <param name="History">The timeline.</param>
-/// <param name="Term">The term in which a writer began it; 0 for a timeline that a member has found in the bucket.</param>
-/// <param name="Index">The index at that time.</param>
+/// <param name="Term">The last term in which a writer chose it; 0 for a timeline that a member has found in the bucket.</param>
+/// <param name="Index">The index when a writer first chose it.</param>
 internal readonly record struct TimelineTag(uint History, ulong Term, ulong Index)
 {
     public string TimelineId => $"{History:x8}";

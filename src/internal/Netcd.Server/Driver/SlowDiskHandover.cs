@@ -77,11 +77,12 @@ internal sealed class SlowDiskHandover(
 
         if (_lagging.TryPeek(out var oldest))
         {
-            var waited = time.GetElapsedTime(oldest.QueuedAt);
-            var isSlow = !disk.IsFull && waited >= Factor * oldest.QuorumTook && IsLagging;
+            // A new segment costs several syncs, so the followers' time for a single write would make an equal disk look slow.
+            var (waited, quorumTook) = (time.GetElapsedTime(oldest.QueuedAt), _lagging.Max(static lagging => lagging.QuorumTook));
+            var isSlow = !disk.IsFull && waited >= Factor * quorumTook && IsLagging;
             if (disk.IsOverdue || (isSlow && (successors.HasFailed || !IsWithin(_handedOverAt, Pause))))
             {
-                HandOver(waited, oldest.QuorumTook);
+                HandOver(waited, quorumTook);
             }
         }
         else if (disk.IsStalled && node.SyncedByFollowers >= node.CommitIndex && _unsynced.Count == 0)

@@ -56,7 +56,9 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
         if (failure is not null && Data.Count == 0 && (values is null ? !_options.Optional : _options.IsStrict))
         {
             throw new InvalidOperationException(
-                $"There are no settings in {_reporter.Subject}, and they are not optional: {failure.Message}", failure);
+                $"There are no settings in {_reporter.Subject}, and they are not optional: {failure.Message.TrimEnd('.')}. "
+                + $"To start without them, set {nameof(_options.Optional)} to true.",
+                failure);
         }
 
         if (_options.IsStrict && _settings.UnreadableKeys.ToList() is [_, ..] unreadable)

@@ -31,7 +31,7 @@ internal sealed class Terminal : IDisposable
         system.ReserveClosedStreams();
         var isOutputTerminal = system.TryEnableEscapes(StandardOutputKind.Output);
         var isErrorTerminal = system.TryEnableEscapes(StandardOutputKind.Error);
-        return new(system.OpenInput(), WriterOf(StandardOutputKind.Output), WriterOf(StandardOutputKind.Error))
+        return new(new StdinStream(system.OpenInput()), WriterOf(StandardOutputKind.Output), WriterOf(StandardOutputKind.Error))
         {
             IsProcessConsole = true,
             IsErrorTerminal = isErrorTerminal,

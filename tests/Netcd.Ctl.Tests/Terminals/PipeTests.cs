@@ -105,6 +105,14 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task An_input_that_cannot_be_read_is_a_failure()
+    {
+        var run = await NetcdctlProcess.ShellAsync($"{Ctl} set /key <{_directory.Path}; echo $?");
+
+        Assert.Equal(("1\n", "The input can't be read: Is a directory\n"), (run.Output, run.Errors));
+    }
+
+    [Fact]
     public async Task A_non_blocking_pipe_receives_all_output()
     {
         var file = _directory.Child("value");
@@ -133,6 +141,33 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
             new Dictionary<string, string>());
 
         Assert.Equal(("1000001 0\n", ""), (run.Output, run.Errors));
+    }
+
+    [Fact]
+    public async Task A_non_blocking_pipe_delivers_all_input()
+    {
+        // Each piece is written only when the pipe is empty, so the next read finds nothing.
+        var run = await ChildProcess.RunAsync(
+            Installed.Find("python3"),
+            [
+                "-c",
+                """
+                import fcntl, os, subprocess, sys, termios
+                reader, writer = os.pipe()
+                os.set_blocking(reader, False)
+                program = subprocess.Popen(sys.argv[1:], stdin=reader)
+                for _ in range(100):
+                    os.write(writer, b"x")
+                    while any(fcntl.ioctl(reader, termios.FIONREAD, bytes(4))) and program.poll() is None:
+                        pass
+                os.close(writer)
+                print(program.wait())
+                """,
+                NetcdctlProcess.Program, .. Netcdctl.TimeoutFlags, "--endpoints", Url, "set", "/key",
+            ],
+            new Dictionary<string, string>());
+
+        Assert.Equal(($"{new string('x', 100)}\n0\n", ""), (run.Output, run.Errors));
     }
 
     [Fact]

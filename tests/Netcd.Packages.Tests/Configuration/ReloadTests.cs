@@ -202,7 +202,7 @@ public sealed class ReloadTests
 
         await cluster.Members[0].StopAsync();
 
-        Assert.Contains("/nothing", Assert.Throws<InvalidOperationException>(builder.Build).Message, StringComparison.Ordinal);
+        Assert.Matches("/nothing.* set Optional to true", Assert.Throws<InvalidOperationException>(builder.Build).Message);
     }
 
     private static NetcdClientOptions ClientOf(NetcdTestCluster cluster) => new() { Endpoints = cluster.Endpoints };

@@ -3,8 +3,6 @@ namespace Netcd.Platform.Unix;
 /// <summary>Writes to a descriptor with write(2). Does not close it.</summary>
 internal sealed class DescriptorStream(int descriptor) : WriteOnlyStream
 {
-    private const short Writable = 4;
-
     public static void WriteAll(int descriptor, ReadOnlySpan<byte> buffer)
     {
         while (!buffer.IsEmpty)
@@ -13,20 +11,10 @@ internal sealed class DescriptorStream(int descriptor) : WriteOnlyStream
             if (written >= 0)
             {
                 buffer = buffer[(int)written..];
-                continue;
             }
-
-            var failure = SystemCallException.OfLastCall();
-            switch (failure.Errno)
+            else
             {
-                case Errno.Interrupted:
-                    break;
-                case Errno.WouldBlock: // Another process shares the descriptor and made it non-blocking.
-                    var request = new UnixCalls.PollDescriptor { Descriptor = descriptor, Events = Writable };
-                    _ = UnixCalls.Poll(ref request, count: 1, timeoutMs: -1);
-                    break;
-                default:
-                    throw failure;
+                UnixCalls.WaitToRepeat(descriptor, UnixCalls.Writable);
             }
         }
     }

@@ -14,6 +14,9 @@ internal static partial class UnixCalls
     public const int WriteOnly = 1;
     public const int ReadWrite = 2;
 
+    public const short Readable = 1;
+    public const short Writable = 4;
+
     /// <summary>Repeats a call that a signal interrupts. Returns 0 or the errno.</summary>
     public static int Retry<T>(T argument, Func<T, int> call)
     {
@@ -27,6 +30,23 @@ internal static partial class UnixCalls
         }
 
         return 0;
+    }
+
+    /// <summary>Call it after a read or a write has failed. It returns when that can be repeated, and throws if it cannot.</summary>
+    public static void WaitToRepeat(int descriptor, short events)
+    {
+        var failure = SystemCallException.OfLastCall();
+        switch (failure.Errno)
+        {
+            case Errno.Interrupted:
+                break;
+            case Errno.WouldBlock: // Another process shares the descriptor and made it non-blocking.
+                var request = new PollDescriptor { Descriptor = descriptor, Events = events };
+                _ = Poll(ref request, count: 1, timeoutMs: -1);
+                break;
+            default:
+                throw failure;
+        }
     }
 
     /// <summary>Opens an existing file or directory. Returns 0 or the errno.</summary>
@@ -56,11 +76,11 @@ internal static partial class UnixCalls
     [LibraryImport("libc", EntryPoint = "realpath", StringMarshalling = StringMarshalling.Utf8)]
     public static partial nint RealPath(string path, [Out] byte[] resolved);
 
+    [LibraryImport("libc", EntryPoint = "read", SetLastError = true)]
+    public static partial nint Read(int descriptor, Span<byte> buffer, nint count);
+
     [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
     public static partial nint Write(int descriptor, ReadOnlySpan<byte> buffer, nint count);
-
-    [LibraryImport("libc", EntryPoint = "poll")]
-    public static partial int Poll(ref PollDescriptor awaited, nuint count, int timeoutMs);
 
     [LibraryImport("libc", EntryPoint = "tcgetattr")]
     public static partial int GetTerminalAttributes(SafeFileHandle terminal, [Out] uint[] attributes);
@@ -83,14 +103,8 @@ internal static partial class UnixCalls
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);
 
-    /// <summary>struct pollfd.</summary>
-    [StructLayout(LayoutKind.Sequential)]
-    public struct PollDescriptor
-    {
-        public int Descriptor;
-        public short Events;
-        public short ReturnedEvents;
-    }
+    [LibraryImport("libc", EntryPoint = "poll")]
+    private static partial int Poll(ref PollDescriptor awaited, nuint count, int timeoutMs);
 
     /// <summary>struct rlimit.</summary>
     [StructLayout(LayoutKind.Sequential)]
@@ -98,5 +112,14 @@ internal static partial class UnixCalls
     {
         public ulong Soft;
         public ulong Hard;
+    }
+
+    /// <summary>struct pollfd.</summary>
+    [StructLayout(LayoutKind.Sequential)]
+    private struct PollDescriptor
+    {
+        public int Descriptor;
+        public short Events;
+        public short ReturnedEvents;
     }
 }

@@ -11,7 +11,9 @@ internal abstract class UnixConsole(int localFlagsWord) : SystemConsole
     private const uint Echo = 0x8;
     private const int TermiosWordsMax = 64; // It has 60 bytes on Linux, and 72 on macOS.
 
-    public sealed override Stream OpenInput() => Console.OpenStandardInput();
+    /// <remarks>The framework's stream fails on a pipe that is non-blocking and still empty.</remarks>
+    public sealed override Stream OpenInput() =>
+        Console.IsInputRedirected ? new DescriptorInputStream(InputDescriptor) : Console.OpenStandardInput();
 
     public sealed override Stream OpenOutput(StandardOutputKind kind) => new DescriptorStream((int)kind);
 

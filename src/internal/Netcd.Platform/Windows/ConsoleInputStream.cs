@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Netcd.Platform.Windows;
 
 /// <summary>Reads typed lines as UTF-8 with Unix line endings. Ctrl-Z at the start of a line ends the input.</summary>
-internal sealed class ConsoleInputStream(SafeFileHandle console) : Stream
+internal sealed class ConsoleInputStream(SafeFileHandle console) : ReadOnlyStream
 {
     private const int ChunkLength = 2048;
     private const char EndOfInput = '\u001a';
@@ -12,17 +12,7 @@ internal sealed class ConsoleInputStream(SafeFileHandle console) : Stream
     private readonly Encoder _encoder = Encoding.UTF8.GetEncoder();
     private Memory<byte> _pending;
 
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
-
-    public override int Read(byte[] buffer, int offset, int count)
+    public override int Read(Span<byte> buffer)
     {
         Span<char> text = stackalloc char[ChunkLength];
         while (_pending.IsEmpty)
@@ -38,21 +28,11 @@ internal sealed class ConsoleInputStream(SafeFileHandle console) : Stream
             _pending = bytes.AsMemory(0, _encoder.GetBytes(line, bytes, flush: false));
         }
 
-        count = Math.Min(count, _pending.Length);
-        _pending[..count].CopyTo(buffer.AsMemory(offset));
+        var count = Math.Min(buffer.Length, _pending.Length);
+        _pending.Span[..count].CopyTo(buffer);
         _pending = _pending[count..];
         return count;
     }
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

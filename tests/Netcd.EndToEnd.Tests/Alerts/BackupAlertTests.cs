@@ -136,7 +136,7 @@ public sealed class BackupAlertTests(ITestOutputHelper output) : AlertDrill(outp
         await FixAsync(() => Member.RestartWithAsync(SharedBackup, "--avoid-leadership"));
     }
 
-    /// <summary>All members boot with empty disks.</summary>
+    /// <summary>All members boot with empty disks, and with the new token that they need for that.</summary>
     [Fact]
     public async Task NetcdHistoryLeftBehind()
     {
@@ -149,7 +149,7 @@ public sealed class BackupAlertTests(ITestOutputHelper output) : AlertDrill(outp
         foreach (var member in Members)
         {
             member.Wipe();
-            member.Launch();
+            member.AddFlags("--initial-cluster-token=afresh").Launch();
         }
 
         await Cluster.WaitUntilHealthyAsync();

@@ -40,6 +40,7 @@ class Procedure:
     tried: Machines
     may_lose: Machines = ()  # They start empty while no member that knows their cluster runs, so they cannot know of any write.
     may_refuse: Machines = ()  # They start empty beside their cluster's backup, and then need --rejoin.
+    must_wait: Machines = ()  # They reach no other voter, so they could serve only by obeying their leftover force flags.
     has_silent_voter: bool = False  # It could have newer writes, for which etcd does not wait.
     must_serve: bool = False  # The manual promises it, whatever the other programs do.
     is_remedy: bool = False  # It is taken even if the procedure before has left machines that do not serve.
@@ -165,7 +166,7 @@ class Operator:
         if restarts:
             steps += each(lone, self.random.choice(["stop", "kill"]), "start")
         return [
-            Procedure("cut off", steps, self.members),
+            Procedure("cut off", steps, self.members, must_wait=self.forced),
             Procedure("reconnect", [Step("reconnect", lone)], self.members, is_remedy=True),
         ]
 

@@ -35,8 +35,10 @@ def find_fault(procedure: Procedure, outcomes: dict[str, Outcome]) -> str | None
         return "it serves without acknowledged writes"
     if procedure.must_serve and tested.serving != set(procedure.tried):
         return "it does not serve, although the manual says so"
+    if tested.serving & set(procedure.must_wait):
+        return "it obeys leftover force flags"
     for name, other in outcomes.items():
         is_unsafe = other.losing or other.mixing or (name == "etcd" and procedure.has_silent_voter)
-        if not is_unsafe and len(tested.serving) < len(other.serving - set(procedure.may_refuse)):
+        if not is_unsafe and len(tested.serving) < len(other.serving - {*procedure.may_refuse, *procedure.must_wait}):
             return f"it serves at fewer machines than {'etcd' if name == 'etcd' else 'the release'}"
     return None

@@ -345,7 +345,7 @@ internal sealed class Archiver(
             Report(new ArchiveException($"its object {claim} was deleted."));
             if (mayDecide && session.Writer.IsOnTrial && !timeline.IsConfirmed && claims.Count == 0)
             {
-                await judge.BeginTimelineAsync(); // An original's objection may have been deleted too.
+                await judge.BeginTimelineAsync(choice.Term); // An original's objection may have been deleted too.
             }
 
             return false;

@@ -39,7 +39,7 @@ internal sealed class ChainFinder(
 
         if (timeline.Tag is not { } tag)
         {
-            await ChooseTimelineAsync(probe, mayWait);
+            await ChooseTimelineAsync(probe, term, mayWait);
             return null;
         }
 
@@ -63,8 +63,8 @@ internal sealed class ChainFinder(
                     + "Give it that --backup-key-file, or another --backup-url.");
             }
 
-            // A member that has not responded may have a newer tag, which it could not spread. It must not win when it returns.
-            if (probe.HasQuorum && tag.Term < term)
+            // A former leader may have a newer tag, which it could not spread. That must not win when it returns.
+            if (probe is { HasQuorum: true, IsUnanimous: false } && tag.Term < term)
             {
                 await timeline.TakeAsync(tag with { Term = term });
                 return null;
@@ -154,7 +154,7 @@ internal sealed class ChainFinder(
     private static EntryMark NewestOf(List<WriterClaim> claims) =>
         WriterClaim.Valid(claims).Select(static claim => claim.Latest).DefaultIfEmpty().MaxBy(static mark => mark.Index);
 
-    private async Task ChooseTimelineAsync(TimelineProbe probe, bool mayWait)
+    private async Task ChooseTimelineAsync(TimelineProbe probe, ulong term, bool mayWait)
     {
         if (!await judge.CatchUpAsync())
         {
@@ -174,7 +174,7 @@ internal sealed class ChainFinder(
             MemberLog.ArchiveNotContinued(logger, $"history {history} has writes that this {verdict}");
         }
 
-        await judge.BeginTimelineAsync();
+        await judge.BeginTimelineAsync(term);
     }
 
     private OpenChain Start(TimelineTag tag, ArchivedEntry last, TimelineEnd? end, List<WriterClaim> claims)

@@ -111,14 +111,15 @@ internal sealed class ClaimJudge(
     public Task LeaveAsync(string reason)
     {
         MemberLog.ArchiveNotContinued(logger, $"history {timeline.Tag?.TimelineId}: {reason}");
-        return BeginTimelineAsync();
+        return BeginTimelineAsync(progress.Term);
     }
 
-    public Task BeginTimelineAsync()
+    /// <param name="term">The term in which this member has found no timeline. A later leader may have begun one since.</param>
+    public Task BeginTimelineAsync(ulong term)
     {
         var old = timeline.Tag ?? default;
         return timeline.TakeAsync(new TimelineTag(
-            options.NewId(), Math.Max(progress.Term, old.Term), Math.Max(progress.AppliedIndex, old.Index + 1)));
+            options.NewId(), Math.Max(term, old.Term), Math.Max(progress.AppliedIndex, old.Index + 1)));
     }
 
     /// <summary>Whether the last writer before a claim may still be running.</summary>

@@ -18,6 +18,9 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
     public void A_claim_that_two_leaders_void_leaves_the_backup_intact() => Run(seed: 251019546000014, BackupMistake.None);
 
     [Fact]
+    public void A_note_that_two_leaders_upload_leaves_the_backup_intact() => Run(seed: 20849922000114, BackupMistake.None);
+
+    [Fact]
     public void A_copy_that_takes_over_with_a_new_key_restores_only_its_own_writes() => Run(seed: 195280173000002, BackupMistake.None);
 
     [Fact]

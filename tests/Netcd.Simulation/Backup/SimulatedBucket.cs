@@ -50,7 +50,8 @@ internal sealed class SimulatedBucket(Timeline timeline, SimulationRandom random
         var isProbe = name.StartsWith(ArchiveStore.ProbeFolder, StringComparison.Ordinal); // A clone's may have the same name.
         var isVoid = WriterClaim.Parse(name) is { IsVoid: true }; // Two leaders may each encrypt it. It is empty, and only its name counts.
         var isHeartbeat = name.StartsWith(Heartbeat.Folder, StringComparison.Ordinal); // Either of two for the same time is true.
-        if (exists && !isProbe && !isVoid && !isHeartbeat && !content.AsSpan().SequenceEqual(stored))
+        var isNote = name.StartsWith(LeftTimelines.Folder, StringComparison.Ordinal); // It is empty too.
+        if (exists && !isProbe && !isVoid && !isHeartbeat && !isNote && !content.AsSpan().SequenceEqual(stored))
         {
             _overwritten ??= name;
         }

@@ -5,7 +5,8 @@ namespace Netcd.Server.Backup.Archive;
 /// <summary>The notes that a timeline lacks writes of another, which stay until a person dismisses them. Every call blocks.</summary>
 public sealed class LeftTimelines(ArchiveStore archive)
 {
-    private const string Folder = "left/";
+    internal const string Folder = "left/";
+
     private const string EndFolder = "dismissed/";
     private const string DismissedSuffix = ".dismissed";
 

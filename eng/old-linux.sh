@@ -53,6 +53,7 @@ run_cluster() { # libraries that the members must have loaded
     [ "$(ctl 2 get key --print-value-only)" = value ]
     ctl 3 snapshot save saved.db
     "${host[@]}" ../etcdutl snapshot restore saved.db --data-dir restored
+    timeout 120 sh -c 'until grep -q "saved a base" n?.log; do sleep 0.1; done' # The writer first waits for its peers.
     ../netcdctl archive verify --backup-url backup --backup-key-file key # With this machine's CPU and libraries.
     kill -9 "${members[@]}"
     wait 2>/dev/null

@@ -156,7 +156,7 @@ internal sealed class EtcdConnection : IEtcdConnection
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw Explain(new NetcdV3Exception(failure.StatusCode, failure.Status.Detail));
+            throw Explain(failure);
         }
     }
 
@@ -176,8 +176,7 @@ internal sealed class EtcdConnection : IEtcdConnection
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var reason = failure.Status.DebugException?.GetBaseException().Message ?? failure.Status.Detail;
-            throw Explain(new NetcdV3Exception(failure.StatusCode, reason));
+            throw Explain(failure);
         }
     }
 
@@ -196,6 +195,12 @@ internal sealed class EtcdConnection : IEtcdConnection
         {
             throw Explain(failure);
         }
+    }
+
+    private EtcdException Explain(RpcException failure)
+    {
+        var reason = failure.Status.DebugException?.GetBaseException().Message ?? failure.Status.Detail;
+        return Explain(new NetcdV3Exception(failure.StatusCode, reason));
     }
 
     private EtcdException Explain(NetcdV3Exception failure)

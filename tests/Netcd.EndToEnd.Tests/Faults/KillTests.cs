@@ -47,7 +47,10 @@ public sealed class KillTests(ITestOutputHelper output)
             ]);
             var target = Acknowledged() + random.Next(20, MaxWrites);
             await Poll.UntilAsync(
-                $"{target} writes are acknowledged (seed {Seed}, kill {kill})", () => Acknowledged() >= target || server.HasExited);
+                $"{target} writes are acknowledged (seed {Seed}, kill {kill})",
+                () => Task.FromResult(Acknowledged() >= target || server.HasExited ? server : null),
+                () => $"{Acknowledged()} are, up to index {LastIndex()}; the reader is at {reader.LastIndex}. {reading.Exception}\n"
+                    + $"The writers: {writing.Status} {writing.Exception}\n{server.Log}");
             Assert.False(server.HasExited, server.Log);
             await server.KillAsync();
             await stop.CancelAsync();

@@ -83,13 +83,25 @@ public sealed class GarbageLimitTests
     }
 
     [Fact]
-    public void Gaps_between_live_objects_get_one_collection_since_no_further_one_could_return_them()
+    public void Gaps_between_live_objects_get_two_collections_since_no_further_one_could_return_them()
     {
-        (_heap.EmptyBytes, _heap.LastFull) = (0, new() { FreeBytes = 200 * MiB });
+        (_heap.EmptyBytes, _heap.LastFull, _freedPerCollection) = (0, new() { FreeBytes = 200 * MiB }, 0);
 
         Pass(storeBytes: 500 * MiB);
 
-        Assert.Equal([CollectionKind.Background], _heap.Started);
+        Assert.Equal([CollectionKind.Background, CollectionKind.Background], _heap.Started);
+    }
+
+    [Fact]
+    public void Regions_that_only_the_second_full_collection_finds_empty_are_returned()
+    {
+        (_heap.EmptyBytes, _heap.LastFull) = (0, new() { FreeBytes = 200 * MiB });
+        _heap.OnFullCollection = () => _heap.EmptyBytes = _heap.Collections == 2 ? 200 * MiB : 0;
+        _heap.OnYoungCollection = () => _heap.EmptyBytes = 0;
+
+        Pass(storeBytes: 500 * MiB);
+
+        Assert.Equal([CollectionKind.Background, CollectionKind.Background, CollectionKind.Youngest], _heap.Started);
     }
 
     [Fact]

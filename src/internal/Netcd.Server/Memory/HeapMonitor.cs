@@ -255,15 +255,24 @@ public sealed class HeapMonitor(IHeap heap, bool ownsProcess, TimeProvider time)
         ReturnMemory(last);
     }
 
-    /// <summary>One full collection finds the garbage. The others only age the empty regions, so cheap ones go first.</summary>
+    /// <summary>
+    /// One full collection turns the garbage into gaps, and only a second gives up the regions that are all gaps. The others just age the
+    /// empty regions, so cheap ones go first.
+    /// </summary>
     private void ReturnMemory(CollectionResult last)
     {
         var (lastFull, steps) = _returning!.Value;
+        var slackBytes = SlackBytesMin + (last.SmallObjectBytes / 2);
         if (last.Number == lastFull)
         {
             Collect(CollectionKind.Background);
         }
-        else if (steps == YoungCollectionsMax + FullCollectionsMax || heap.EmptyBytes <= SlackBytesMin + (last.SmallObjectBytes / 2))
+        else if (steps == 0 && last.FreeBytes - heap.EmptyBytes > slackBytes)
+        {
+            _returning = (last.Number, Steps: 1);
+            Collect(CollectionKind.Background);
+        }
+        else if (steps == YoungCollectionsMax + FullCollectionsMax || heap.EmptyBytes <= slackBytes)
         {
             _returning = null;
         }

@@ -87,7 +87,8 @@ public sealed class RenameAndImportTests(BrowserFixture browser)
         await session.OpenAsync("keys/app");
         await RenameAsync();
         var release = new TaskCompletionSource();
-        await session.Page.RouteAsync("**/v2/keys/shop/*", async route =>
+        // The dry run may still be reading the directory, so this holds only the requests for its keys.
+        await session.Page.RouteAsync("**/v2/keys/shop/k*", async route =>
         {
             await release.Task;
             await route.ContinueAsync();

@@ -70,12 +70,13 @@ else
     calculating=$!
     env --default-signal=INT eng/debian-root.sh &
     root=$!
-    { check_format && nice eng/lint.sh; } &
-    linting=$!
     compile env DPKG_DEB_COMPRESSOR_TYPE=none NETCD_GZIP_LEVEL=1 NETCD_REUSE_NATIVE=1 \
         eng/package.sh --without-nuget --without-etcd "$target" || { wait; exit 1; }
     wait "$root" "$etcd35" || true # Without them, the tests that need them fail and say so.
     step packaged
+    # The compilers leave no core idle, but the tests of servers do while they wait.
+    { check_format && nice eng/lint.sh; } &
+    linting=$!
     export NETCD_PROGRAM="$PWD/artifacts/native/$target/netcd" NETCDCTL_PROGRAM="$PWD/artifacts/native/$target/netcdctl"
     # This limits the clusters: four test hosts run at once, each with at most one test per core.
     run_tests 0 -maxcpucount:4 -p:Calculating=false "$@" || status=$?

@@ -5,13 +5,11 @@
 # Needs what eng/test.sh has built and installed, and helm or micromamba. Leaves the results in artifacts/last-release.
 set -eu -o pipefail
 cd "$(dirname "$0")/.."
-release=d289cfb9
+release=12ab754e
 
 # The old tests whose steps this release changes on purpose, each with its step under "Before you upgrade" in the changelog.
 # The list starts empty with each release.
-changed_on_purpose=(
-    docs/disaster-recovery.md # Emptied members refuse to bootstrap beside their backup.
-)
+changed_on_purpose=()
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0 NETCD_INPUTS_PERCENT=${NETCD_INPUTS_PERCENT:-10}
 export NETCD_PROGRAM=${NETCD_PROGRAM:-$PWD/artifacts/native/linux-x64/netcd}

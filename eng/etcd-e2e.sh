@@ -131,7 +131,10 @@ run_side "$cache/netcd" "$(wrap)" <<<"$counted"
 passed=0 total=0 unexpected=0
 while read -r name _; do
     total=$((total + 1))
-    if grep -q ^PASS "$cache/netcd/$name.result"; then
+    if grep -aq 'Process terminated' "$cache/netcd/$name.log"; then
+        echo "FAIL $name (crash)"
+        unexpected=$((unexpected + 1))
+    elif grep -q ^PASS "$cache/netcd/$name.result"; then
         passed=$((passed + 1))
     elif grep -qF "\`$name\`" docs/dev/differences.md; then
         echo "FAIL $name (known)"

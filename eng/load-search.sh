@@ -17,4 +17,5 @@ mkdir -p "$output/work"
 
 # The namespaces keep the ports and mounts off this machine, and end all processes at the exit.
 ulimit -n hard
-exec unshare --net --mount --pid --fork --kill-child --mount-proc "$output/load-search" --etcd "$etcd" --output "$output" "$@"
+exec "$root/eng/without-crash.sh" "$output" \
+    unshare --net --mount --pid --fork --kill-child --mount-proc "$output/load-search" --etcd "$etcd" --output "$output" "$@"

@@ -90,4 +90,5 @@ rpm --root "$work/root" --install --nodeps "$artifacts"/packages/netcd-*.x86_64.
 rpm --root "$work/root" --erase netcd
 [ -d root/var/lib/etcd ]
 [ ! -e root/usr/bin/netcd ]
+if grep -a -A 20 'Process terminated' ./*/*.log; then exit 1; fi
 echo "old-linux: passed"

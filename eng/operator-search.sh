@@ -15,5 +15,6 @@ if [[ " $*" != *" --released"* ]]; then
 fi
 
 # The namespaces keep the addresses and mounts off this machine, and end all processes at the exit.
-exec unshare --net --mount --pid --fork --kill-child --mount-proc /usr/bin/python3 -B "$root/eng/operator-search/search.py" \
+exec "$root/eng/without-crash.sh" "$root/artifacts/operator-search" \
+    unshare --net --mount --pid --fork --kill-child --mount-proc /usr/bin/python3 -B "$root/eng/operator-search/search.py" \
     --etcd "$etcd" --output "$root/artifacts/operator-search" "$@"

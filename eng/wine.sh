@@ -51,4 +51,4 @@ fi
 # The namespaces keep the ports and mounts off this machine, and end all of Wine's processes at the exit.
 rm -rf artifacts/wine-run
 mkdir artifacts/wine-run
-exec unshare --net --mount --pid --fork --kill-child --mount-proc python3 -B eng/wine/proof.py "$@"
+exec eng/without-crash.sh artifacts/wine-run unshare --net --mount --pid --fork --kill-child --mount-proc python3 -B eng/wine/proof.py "$@"

@@ -62,6 +62,9 @@ class Member:
         if self._process:
             self._process.kill()
             self._process.wait()
+            _, mark, stack = Path(f"{self.name}.log").read_text(errors="replace").partition("Process terminated")
+            if mark:
+                raise SystemExit(f"{self.build.netcd} has crashed: {mark}{stack}")
 
     @property
     def death(self) -> str:

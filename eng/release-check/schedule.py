@@ -13,6 +13,7 @@ from results import Results
 
 AT_ONCE = {Need.SET_UP: 1, Need.CORE: 1, Need.TIME: 3, Need.DISK: 1, Need.MACHINE: 1}
 LOG_LINES = 20
+CRASH = b"Process terminated"  # The runtime has ended a program, which a check may have restarted.
 
 
 class Schedule:
@@ -52,7 +53,8 @@ class Schedule:
                 "env", "--default-signal=INT", f"RESULTS={folder}", "nice", "-n", "19" if check.need is Need.CORE else "0",
                 "bash", "-exc", "\n".join(check.commands), stdin=subprocess.DEVNULL, stdout=log, stderr=log, process_group=0)
         try:
-            return "passed" if await asyncio.wait_for(process.wait(), self._limit_seconds) == 0 else "FAILED"
+            status = await asyncio.wait_for(process.wait(), self._limit_seconds)
+            return "CRASHED" if CRASH in self._results.log_of(check).read_bytes() else "passed" if status == 0 else "FAILED"
         except asyncio.TimeoutError:
             return "TIMED OUT"
         finally:

@@ -53,6 +53,10 @@ class ReleaseCheckTests(unittest.TestCase):
             write(path, "changed")
             self.assertEqual(due, self.list_due(BUILD, ONE, TWO), path)
 
+    def test_a_check_whose_log_shows_a_crash_has_not_passed(self) -> None:
+        crashing = replace(ONE, commands=("printf 'Process %s.' terminated",))
+        self.assertFalse(self.run_checks(crashing).has_passed(crashing))
+
     def test_a_deleted_file_another_command_and_another_release_are_changes(self) -> None:
         self.run_checks(ONE)
         self.assertEqual(["one"], self.list_due(replace(ONE, commands=("true --all",))))

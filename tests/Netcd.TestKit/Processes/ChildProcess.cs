@@ -107,6 +107,7 @@ public sealed class ChildProcess : IDisposable
         return _process.ExitCode;
     }
 
+    /// <exception cref="IOException">The program has crashed.</exception>
     public void Dispose()
     {
         if (!_process.HasExited)
@@ -115,7 +116,9 @@ public sealed class ChildProcess : IDisposable
             _process.WaitForExit();
         }
 
+        var program = _process.StartInfo.ArgumentList[3];
         _process.Dispose();
+        CrashLog.Check(program, Errors + Output);
     }
 
     /// <summary>SIGSTOP takes effect only when a thread takes it. Until then, the other threads go on responding.</summary>

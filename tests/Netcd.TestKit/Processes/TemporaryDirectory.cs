@@ -14,6 +14,7 @@ public sealed class TemporaryDirectory : IDisposable
     {
         if (Directory.Exists(Path))
         {
+            CrashLog.CheckFolder(Path); // After a crash, the files stay for its analysis.
             Directory.Delete(Path, recursive: true);
         }
     }

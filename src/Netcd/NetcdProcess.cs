@@ -360,7 +360,7 @@ internal sealed class NetcdProcess : IDisposable
         });
         StartupLog.WriteNowServing(_settings, member.Id, _serverLogger);
         using var clients = ConsoleHandlers.Create(
-            _settings, ForAllowedHosts(host.ClientApi), member, _meters, _time,
+            _settings, ForAllowedHosts(host.ClientApi), ForAllowedHosts(host.ConsoleClientApi), member, _meters, _time,
             () => member.Cluster.Members.Values.SelectMany(other => other.ClientUrls));
         using var stop = new CancellationTokenSource();
         var serving = host.ServeAsync(CreateServer(ports), clients.Handlers, () => WriteReady(member), stop.Token);
@@ -411,8 +411,8 @@ internal sealed class NetcdProcess : IDisposable
         var limits = PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax).ForProxy();
         var heap = HeapMonitor.OfThisProcess(ownsProcess: true);
         var host = new ProxyHost(new PortServer(ports, limits, _rejections, _guards, _loggers) { Heap = heap }, _signal);
-        using var clients = ConsoleHandlers.Create(
-            settings, ForAllowedHosts(proxy.Clients), member: null, meters: null, _time, () => proxy.MemberUrls);
+        var api = ForAllowedHosts(proxy.Clients);
+        using var clients = ConsoleHandlers.Create(settings, api, api, member: null, meters: null, _time, () => proxy.MemberUrls);
         await host.ServeAsync(proxy.Refresher, clients.Handlers, proxy.Metrics, WriteReady);
         return EndBySignal();
     }

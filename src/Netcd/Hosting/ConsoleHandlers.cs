@@ -22,15 +22,16 @@ internal sealed class ConsoleHandlers(ClientHandlers handlers, params IDisposabl
 
     /// <param name="settings">Whether and where there is a console.</param>
     /// <param name="api">Handles client requests.</param>
+    /// <param name="consoleApi">Handles those at a port that has the console.</param>
     /// <param name="member">The member; null for a proxy.</param>
     /// <param name="meters">The member's metrics, for the charts; null for a proxy.</param>
     /// <param name="time">Schedules their sampling.</param>
     /// <param name="memberUrls">Returns the current client URLs of all members.</param>
     public static ConsoleHandlers Create(
-        NetcdSettings settings, IHttpHandler api, Member? member, MeterReader? meters, TimeProvider time,
+        NetcdSettings settings, IHttpHandler api, IHttpHandler consoleApi, Member? member, MeterReader? meters, TimeProvider time,
         Func<IEnumerable<string>> memberUrls) =>
         IsEnabled(settings)
-            ? WithConsole(settings, api, member, meters, time, memberUrls)
+            ? WithConsole(settings, api, consoleApi, member, meters, time, memberUrls)
             : new(new ClientHandlers(api));
 
     /// <summary>Warns if a URL of the console is locked, or is open although the client URLs require a certificate.</summary>
@@ -68,12 +69,12 @@ internal sealed class ConsoleHandlers(ClientHandlers handlers, params IDisposabl
         + $"with --{EtcdFlags.ConsoleWithoutClientCert.Name}, if everybody who can reach this URL may read and write all keys.";
 
     private static ConsoleHandlers WithConsole(
-        NetcdSettings settings, IHttpHandler api, Member? member, MeterReader? meters, TimeProvider time,
+        NetcdSettings settings, IHttpHandler api, IHttpHandler consoleApi, Member? member, MeterReader? meters, TimeProvider time,
         Func<IEnumerable<string>> memberUrls)
     {
         var history = meters is null ? null : new MetricsHistory(time, output => meters.Write(new PrometheusTextWriter(output)));
         var revisions = member is null ? null : new RevisionTimes(time, () => CurrentRevisionOf(member));
-        var console = new ConsoleApi(api, history, memberUrls) { Revisions = revisions };
+        var console = new ConsoleApi(consoleApi, history, memberUrls) { Revisions = revisions };
         string[] hosts =
             [.. settings.ConsoleUrls.Select(url => url.Host), .. settings.HostWhitelist.Where(host => host != HostWhitelist.Wildcard)];
         IHttpHandler guarded = new SameOriginGuard(console, hosts);

@@ -35,7 +35,7 @@ public sealed record ApiOptions
     /// <summary>Whether <c>/v2/</c> and <c>/new</c> are served (<c>--enable-v2</c>). Default true.</summary>
     public bool ServesV2 { get; init; } = true;
 
-    /// <summary>Whether the routes that only the console needs are served.</summary>
+    /// <summary>Whether the member has a console, for which it serves <see cref="Summary"/>.</summary>
     public bool HasConsole { get; init; }
 
     /// <summary>Reports the members to the console; null for none.</summary>

@@ -31,12 +31,13 @@ public sealed class ClientApi : IHttpHandler
     private readonly V2KeysEndpoint _keys;
     private readonly V2MembersEndpoint _members;
     private readonly V2AuthEndpoint _auth;
+    private readonly BackupKeysEndpoint _backupKeys;
     private readonly AuditLog? _audit;
     private readonly IHttpHandler? _v3;
     private readonly bool _servesV2;
 
     /// <summary>The endpoints that match one exact path.</summary>
-    private readonly (byte[] Path, Func<HttpExchange, ValueTask> Handle)[] _routes;
+    private (byte[] Path, Func<HttpExchange, ValueTask> Handle)[] _routes;
 
     /// <param name="member">The member to serve.</param>
     /// <param name="reader">Reads the member's metrics.</param>
@@ -67,6 +68,7 @@ public sealed class ClientApi : IHttpHandler
         _audit = options.WriteAudit is { } write ? new AuditLog(member.SystemClock, write) : null;
         _v3 = options.V3;
         _servesV2 = options.ServesV2;
+        _backupKeys = new BackupKeysEndpoint(member, rootPages);
         _routes =
         [
             ("/health"u8.ToArray(), health.HandleAsync),
@@ -84,9 +86,6 @@ public sealed class ClientApi : IHttpHandler
             ("/config/local/log"u8.ToArray(), new LocalLogEndpoint(guard, options.SetLogLevel, logger).HandleAsync),
             (ScrubEndpoint.Path.ToArray(), new ScrubEndpoint(member, guard).HandleAsync),
             (V2AuthEndpoint.EnablePath.ToArray(), _auth.HandleEnableAsync),
-            .. options.HasConsole
-                ? [(BackupKeysEndpoint.Path.ToArray(), new BackupKeysEndpoint(member, rootPages).HandleAsync)]
-                : Array.Empty<(byte[], Func<HttpExchange, ValueTask>)>(),
             .. options is { HasConsole: true, Summary: { } summary }
                 ? [(SummaryEndpoint.Path.ToArray(), summary.HandleAsync)]
                 : Array.Empty<(byte[], Func<HttpExchange, ValueTask>)>(),
@@ -98,6 +97,14 @@ public sealed class ClientApi : IHttpHandler
 
     /// <summary>The subset of endpoints that a separate metrics port may serve.</summary>
     public MetricsApi Metrics { get; }
+
+    /// <summary>Returns the handler of a port that has the console. Only that one serves the backup, which has deleted keys.</summary>
+    public ClientApi ForConsole()
+    {
+        var copy = (ClientApi)MemberwiseClone();
+        copy._routes = [.. _routes, (BackupKeysEndpoint.Path.ToArray(), _backupKeys.HandleAsync)];
+        return copy;
+    }
 
     public ValueTask HandleAsync(HttpExchange exchange)
     {

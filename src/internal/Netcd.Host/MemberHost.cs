@@ -55,6 +55,9 @@ public sealed class MemberHost : IAsyncDisposable
     /// <summary>Handles all client requests but gRPC.</summary>
     public IHttpHandler ClientApi => _clientApi;
 
+    /// <summary>The same for a port with the console, which also reads the backup.</summary>
+    public IHttpHandler ConsoleClientApi => _clientApi.ForConsole();
+
     /// <summary>Opens the data directory and starts Raft. Only a repair serves anything before <see cref="ServeAsync"/>.</summary>
     /// <exception cref="IOException">The data directory cannot be used.</exception>
     /// <exception cref="Server.Lifecycle.MemberStartException">The options do not fit the data directory or the cluster.</exception>

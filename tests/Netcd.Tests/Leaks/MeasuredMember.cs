@@ -114,7 +114,7 @@ internal sealed class MeasuredMember : IAsyncDisposable
         var dependencies = new HostDependencies { Time = _time };
         _host = await MemberHost.StartAsync(options, dependencies, ports, _meters, loggers, CancellationToken.None);
         var ready = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var console = new ConsoleApi(_host.ClientApi, history: null, static () => []);
+        var console = new ConsoleApi(_host.ConsoleClientApi, history: null, static () => []);
         _serving = _host.ServeAsync(ports, new ClientHandlers(console), ready.SetResult, _stop.Token);
         await ready.Task.WaitAsync(Poll.Deadline);
         Methods = new V3Handlers(Member, options.V3, writeAudit: null, static (_, _, _) => { }).Methods.All;

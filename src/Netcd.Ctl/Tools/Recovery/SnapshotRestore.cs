@@ -5,6 +5,7 @@ using Netcd.Disk;
 using Netcd.GoText;
 using Netcd.Raft;
 using Netcd.Server.Backup;
+using Netcd.Server.Backup.Archive;
 using Netcd.Server.Cluster;
 
 namespace Netcd.Ctl.Tools.Recovery;
@@ -24,6 +25,7 @@ internal static class SnapshotRestore
         var members = await RestoredCluster.ParseAsync(options);
         var identity = new WalMetadata(
             members.Single(member => member.Name == options.Name).Id, IdentityHash.OfCluster(members.Select(member => member.Id)));
+        var isRaised = options.RaisesSoleMember && members.Count == 1;
         try
         {
             var target = TargetOf(options);
@@ -31,7 +33,7 @@ internal static class SnapshotRestore
                 ? SavedSnapshot.Open(options.File, SourceDirectory.FilesFor(console))
                 : throw V3Exit.Fail($"open {options.File}: no such file or directory");
             CheckHash(snapshot, options, console);
-            snapshot.DataToRestore().UseRaised(options.BumpRevision, target.Path, v3 =>
+            snapshot.DataToRestore().UseRaised(isRaised ? RestoreBump.Margin : options.BumpRevision, target.Path, v3 =>
             {
                 var log = SavedSnapshot.LogFor(members.Count);
                 using var step = console.Progress.Begin("writing the member");
@@ -42,7 +44,8 @@ internal static class SnapshotRestore
                     }.WriteTo([(target, identity)], static _ => { }));
                 console.Errors.WriteLine(
                     $"restored snapshot {options.File} to {target.Path}, as member {identity.Member} of cluster {identity.Cluster}: "
-                    + $"{contents}. A snapshot has no v2 keys.");
+                    + $"{contents}. A snapshot has no v2 keys."
+                    + (isRaised ? " The revision is raised, so that clients notice the restore; --bump-revision 0 keeps it." : ""));
             });
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))

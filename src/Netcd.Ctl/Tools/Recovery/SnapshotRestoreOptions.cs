@@ -23,4 +23,7 @@ internal sealed record SnapshotRestoreOptions(string File)
     public ulong BumpRevision { get; init; }
 
     public bool MarkCompacted { get; init; }
+
+    /// <summary>Whether a sole member's revision is raised without those two flags. Several may each be restored by another tool.</summary>
+    public bool RaisesSoleMember { get; init; }
 }

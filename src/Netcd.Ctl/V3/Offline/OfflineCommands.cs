@@ -152,6 +152,7 @@ internal static class OfflineCommands
                 SkipHashCheck = flags.Switch("skip-hash-check"),
                 BumpRevision = flags.Unsigned("bump-revision"),
                 MarkCompacted = flags.Switch("mark-compacted"),
+                RaisesSoleMember = !call.IsEtcdctl && !flags.IsGiven("bump-revision") && !flags.IsGiven("mark-compacted"),
             },
             call.Console));
     }

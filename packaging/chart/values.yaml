@@ -39,13 +39,14 @@ tls:
 retention: 1h
 
 backup:
-  # s3://bucket/prefix or azblob://container/prefix for a continuous backup.
+  # s3://bucket/prefix or azblob://container/prefix for a continuous backup. "none" ends one.
   url: ""
   # A secret whose keys become variables, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, or AZURE_STORAGE_ACCOUNT.
   credentialsSecretName: ""
   # Or, without a URL, a ReadWriteMany claim that holds the backup.
   claimName: ""
-  retention: 7d
+  # Such as 90d. Default: 7d, or a longer one that was set before.
+  retention: ""
   # A secret whose "key" encrypts the backup.
   keySecretName: ""
   # "latest" or a time such as 2026-03-01T12:00:00Z or "2026-03-01 12:00:00Z". It takes effect only when no volume has data.

@@ -135,7 +135,9 @@ spec:
             {{- end }}
             {{- if or $backup.url $backup.claimName }}
             - {{ printf "--backup-url=%s" ($backup.url | default "/var/lib/backup") | quote }}
-            - --backup-retention={{ $backup.retention }}
+            {{- with $backup.retention }}
+            - --backup-retention={{ . }}
+            {{- end }}
             {{- end }}
             {{- if $backup.keySecretName }}
             - --backup-key-file=/etc/netcd/backup/key

@@ -95,7 +95,7 @@ internal static class AgentFlags
     {
         (bool IsWrong, string Problem)[] rules =
         [
-            (!flags.IsSet(BackupFlags.Url) || (flags.IsValid(BackupFlags.Url) && flags.Get(BackupFlags.Url).Length == 0),
+            (!flags.IsSet(BackupFlags.Url) || (flags.IsValid(BackupFlags.Url) && BackupFlags.UrlOf(flags).Length == 0),
                 $"{BackupFlags.Url} is missing (give a directory, s3://bucket/prefix or azblob://container/prefix)"),
             (flags.IsValid(DataDir) && flags.Get(DataDir).Length == 0,
                 $"{DataDir} is missing (give a folder for the agent's working files)"),

@@ -12,12 +12,15 @@ namespace Netcd.Configuration;
 /// <summary>The flags of the continuous backup.</summary>
 internal static class BackupFlags
 {
+    private const string NoUrl = "none";
+
     public static readonly Flag<string> Url = new(
         "backup-url", "", FlagReaders.Text,
-        "Directory, s3://bucket/prefix or azblob://container/prefix for a continuous backup; the same on all members.");
+        "Directory, s3://bucket/prefix or azblob://container/prefix for a continuous backup; the same on all members. none ends it.");
 
     public static readonly Flag<TimeSpan> Retention = V3FlagReaders.Late<TimeSpan>(
-        "backup-retention", "7d", ParseRetention, "a time such as 7d or 36h", "How far back the backup can restore, such as 7d or 36h.");
+        "backup-retention", "7d", ParseRetention, "a time such as 7d or 36h",
+        "How far back the backup can restore, such as 7d or 36h. Without the flag, a longer one that was set before stays.");
 
     public static readonly Flag<KeepRule> Keep = V3FlagReaders.Late<KeepRule>(
         "backup-keep", "none", KeepRule.Parse, "numbers such as daily=14,weekly=8,monthly=12",
@@ -28,11 +31,17 @@ internal static class BackupFlags
 
     public static IReadOnlyList<Flag> All { get; } = [Url, Retention, Keep, KeyFile];
 
-    public static ArchiveOptions? Read(FlagValues flags) => flags.Get(Url) is { Length: > 0 } url
+    /// <summary>Whether the operator has ended the backup on purpose. An empty value may come from a template that has failed.</summary>
+    public static bool IsEnded(FlagValues flags) => flags.Get(Url).Equals(NoUrl, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Returns where the backup is; empty for none.</summary>
+    public static string UrlOf(FlagValues flags) => IsEnded(flags) ? "" : flags.Get(Url);
+
+    public static ArchiveOptions? Read(FlagValues flags) => UrlOf(flags) is { Length: > 0 } url
         ? new ArchiveOptions(url)
         {
             KeyFile = flags.Get(KeyFile),
-            Retention = flags.Get(Retention),
+            Retention = flags.IsSet(Retention) ? flags.Get(Retention) : null,
             Keep = flags.Get(Keep),
             OpenBucket = OpenBucket,
         }
@@ -40,10 +49,12 @@ internal static class BackupFlags
 
     public static IEnumerable<string> Problems(FlagValues flags)
     {
-        var url = flags.Get(Url);
+        var url = UrlOf(flags);
         if (url.Length == 0)
         {
-            return flags.Get(KeyFile).Length > 0 ? [$"{flags.NameOf(KeyFile)} has no effect without {Url}: there would be no backup"] : [];
+            return flags.Get(KeyFile).Length > 0 && !IsEnded(flags)
+                ? [$"{flags.NameOf(KeyFile)} has no effect without {Url}: there would be no backup"]
+                : [];
         }
 
         return ObjectStores.FindProblem(url) is { } problem
@@ -52,7 +63,7 @@ internal static class BackupFlags
     }
 
     public static IEnumerable<StartupNote> Notes(FlagValues flags) =>
-        ObjectStores.FindWarning(flags.Get(Url)) is { } warning ? [new(LogLevel.Warning, $"{flags.NameOf(Url)}: {warning}")] : [];
+        ObjectStores.FindWarning(UrlOf(flags)) is { } warning ? [new(LogLevel.Warning, $"{flags.NameOf(Url)}: {warning}")] : [];
 
     private static IObjectStore OpenBucket(BucketUrl url) =>
         url.IsAzure ? new AzureObjectStore(url, ReadVariable) : new S3ObjectStore(url, ReadVariable);

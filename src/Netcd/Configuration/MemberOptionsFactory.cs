@@ -76,6 +76,7 @@ internal static class MemberOptionsFactory
         CheckpointsLeases = flags.Get(FeatureGates.LeaseCheckpoint),
         PersistsLeaseCheckpoints = flags.Get(FeatureGates.LeaseCheckpointPersist),
         Archive = BackupFlags.Read(flags),
+        EndsBackup = BackupFlags.IsEnded(flags),
         WatchHistory = flags.Get(EtcdFlags.WatchHistory),
         WarningApplyDuration = flags.Get(LogFlags.WarningApply),
         WarningUnaryDuration = LogFlags.WarningUnaryOf(flags),

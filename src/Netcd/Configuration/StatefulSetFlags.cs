@@ -73,7 +73,7 @@ internal static class StatefulSetFlags
         var (name, restore) = (flags.NameOf(Enabled), flags.NameOf(RestoreAt));
         if (flags.Get(RestoreAt).Length > 0)
         {
-            if (!flags.Get(Enabled) || flags.Get(BackupFlags.Url).Length == 0)
+            if (!flags.Get(Enabled) || BackupFlags.UrlOf(flags).Length == 0)
             {
                 yield return $"{restore} needs {Enabled} and {BackupFlags.Url} (elsewhere, use netcdctl restore)";
             }

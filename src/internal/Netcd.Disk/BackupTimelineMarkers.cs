@@ -13,7 +13,7 @@ public sealed class BackupTimelineMarkers
     private const string TagPrefix = "backup-tag-";
     private const string ParentPrefix = "parent-";
     private const string DismissedPrefix = "dismissed-";
-    private const string KeyName = "had-backup-key";
+    private const string EndedName = "ended-backup";
 
     private readonly IFileSystem _fileSystem;
     private readonly string _directory;
@@ -25,14 +25,15 @@ public sealed class BackupTimelineMarkers
 
     internal BackupTimelineMarkers(IFileSystem fileSystem, string directory) => (_fileSystem, _directory) = (fileSystem, directory);
 
-    /// <summary>Whether the member has ever started with a key.</summary>
-    public bool HadKey => Marker(KeyName).IsSet;
+    /// <summary>Whether the member has had a timeline, and nobody has ended its backup on purpose.</summary>
+    public bool ExpectsBackup => ListOwn().Count > 0 && !Marker(EndedName).IsSet;
 
-    public void RecordKey()
+    /// <summary>Records that the backup was ended on purpose, or has begun again. The timeline stays this cluster's.</summary>
+    public void RecordEnded(bool isEnded)
     {
         try
         {
-            Marker(KeyName).Set(value: true);
+            Marker(EndedName).Set(isEnded);
         }
         catch (DiskFailedException failure) when (failure.Error == DiskError.Full)
         {

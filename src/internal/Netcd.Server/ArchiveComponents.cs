@@ -3,7 +3,6 @@ using Netcd.Disk.Reading;
 using Netcd.Raft.Log;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Archiving;
-using Netcd.Server.Cluster;
 using Netcd.Server.V3;
 
 namespace Netcd.Server;
@@ -31,22 +30,21 @@ internal sealed class ArchiveComponents
             archive, options, tail, shared.State.V3Store, timeline, shared.Progress, shared.Proposals, threads, logger, stopping);
         var reader = new DirectoryReader(files, shared.Options.ForDirectory(instruments: null)) { AllowsRepair = true };
         var wal = new WalBackfill(tail, reader, threads);
-        var finder = new ChainFinder(archive, tail, wal, timeline, judge, choice, threads, logger);
+        var notes = new MemberNotes(archive, shared.Options.InitialClusterToken);
+        var finder = new ChainFinder(archive, tail, wal, timeline, judge, choice, notes, threads, logger);
         var bases = new BaseWriter(
             archive, shared.State.V3Store, CaptureAsync,
             abandoned => new BaseUpload(archive, shared.Directory.CreateSpool(), threads, time, options.UploadInterval, abandoned),
             shared.Directory.KeepsV3Data ? V3Applier.LeaseTtlSecondsMin(shared.Options.ElectionTimeout) : 0, shared.Pacer, threads, logger);
+        var retention = new RetentionChoice(archive, options, () => shared.Settings.Safer.BackupRetention, logger);
         Archiver = new Archiver(
-            archive, options, shared.Settings, tail, choice, timeline, finder, judge,
+            archive, options, retention, tail, choice, timeline, finder, judge,
             new FollowerWatch(
                 options, tail, choice, timeline, finder, judge, () => archive.Probe(shared.Id), threads, time, logger, stopping),
-            writer => new ChainUpkeep(writer, archive, options, () => shared.Settings.Safer.BackupRetention, bases, threads, time, logger)
+            writer => new ChainUpkeep(writer, archive, options, retention, bases, threads, time, logger)
             {
                 ReadKeepRule = () => shared.Settings.Safer.BackupKeep,
-                NoteMembers = () => new MemberNotes(archive).Add(
-                    shared.Membership.ClusterId,
-                    shared.Membership.Current.Members.Values
-                        .Select(member => IdentityHash.OfInitialMember(member.PeerUrls, shared.Options.InitialClusterToken))),
+                NoteMembers = chain => notes.Add(chain, timeline.PeerUrls),
             },
             threads, time, logger, shared.Lifetime.Completion, stopping);
     }

@@ -80,6 +80,12 @@ public sealed class Member : IAsyncDisposable
         _housekeeping = driver.Housekeeping;
         _loop = new DriverLoop(_driver, parts.Inbox, parts.Wal, _housekeeping, OnStopped, OnFailed);
         _archive = archive is null ? null : new ArchiveComponents(parts, archive, driver.Tail!, files); // The options made a tail.
+        LacksBackupUrl = archive is null && !parts.Options.EndsBackup && parts.Directory.BackupTimelines.ExpectsBackup;
+        if (LacksBackupUrl)
+        {
+            MemberLog.BackupUrlIsMissing(parts.Logger);
+        }
+
         driver.Recover();
         V3.Hashes.RecordsCompactions = true;
         V3.Quota.Start();
@@ -256,6 +262,9 @@ public sealed class Member : IAsyncDisposable
     /// <summary>How far the continuous backup is; null without one.</summary>
     public ArchiveStatus? ArchiveStatus => _archive?.Archiver.Status;
 
+    /// <summary>Whether the member has had a backup, and has started without it although nobody has ended it.</summary>
+    public bool LacksBackupUrl { get; }
+
     /// <summary>The settings that the members should agree on.</summary>
     public SharedSettings Settings => _parts.Settings.Own;
 
@@ -337,9 +346,9 @@ public sealed class Member : IAsyncDisposable
                 MemberLog.V3OffByDialect(logger);
             }
 
-            if (archive?.KeyId is not null)
+            if (archive is not null || options.EndsBackup)
             {
-                directory.BackupTimelines.RecordKey();
+                directory.BackupTimelines.RecordEnded(options.EndsBackup);
             }
 
             var shared = SharedSettings.Of(options, archive?.KeyId);

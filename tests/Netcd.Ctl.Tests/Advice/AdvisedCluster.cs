@@ -323,7 +323,7 @@ internal sealed class AdvisedCluster(AdviceSetup setup) : IDisposable
     }
 
     /// <summary>An election can take the response to a change. The next attempt then has the given error.</summary>
-    private Task<CtlResult> UntilDoneAsync(string name, string line, string error) =>
+    public Task<CtlResult> UntilDoneAsync(string name, string line, string error) =>
         RepeatAsync(name, line, api: "3", result => result.ExitCode == 0 || result.Errors.Contains(error, StringComparison.Ordinal));
 
     /// <summary>Returns the log of a member's last process, also after it was killed.</summary>

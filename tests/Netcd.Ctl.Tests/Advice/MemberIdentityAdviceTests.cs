@@ -94,6 +94,31 @@ public sealed class MemberIdentityAdviceTests : IDisposable
         Assert.Contains(live, await AwaitVoterAsync("n4", other: live), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_stopped_member_of_another_name_is_replaced_only_on_purpose(bool takesName)
+    {
+        await _cluster.BootstrapAsync(Three);
+        var old = await WipeAsync("n3");
+        _cluster.SetRejoin("n3", _cluster.UrlOf("n1"));
+        _cluster.Set("n3", "--name=other", $"--initial-cluster=other={_cluster.PeerUrlOf("n3")}");
+
+        var removal = await _cluster.ProvokeAsync("n3", @"\(n3\), but this member is named other; .* netcdctl (member remove \w+)");
+        Assert.Equal(old, await IdOfAsync("n3"));
+        if (takesName)
+        {
+            _cluster.Set("n3", "--name", "--initial-cluster");
+        }
+        else
+        {
+            await _cluster.UntilDoneAsync("n1", removal[0], "not found");
+        }
+
+        _cluster.Start("n3");
+        await _cluster.UntilAsync("n3", "get key", "precious");
+    }
+
     [Fact]
     public async Task A_copy_of_the_flags_does_not_remove_the_member_whose_start_restores_the_quorum()
     {

@@ -39,7 +39,8 @@ public sealed class ArchiveStatusTests : ContinuousBackupTest
     public async Task A_restore_refuses_a_time_after_the_end_and_the_cluster_of_a_chosen_point_misses_no_later_write()
     {
         Backup = ["--backup-url", Folder.Child("backup")];
-        using (var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("member") }))
+        var options = new ServerOptions { DataDir = Folder.Child("member") };
+        using (var member = await StartAsync(NetcdProgram, options))
         {
             await WaitForAsync("1 base");
             await member.PutAsync("key", "right");
@@ -54,8 +55,8 @@ public sealed class ArchiveStatusTests : ContinuousBackupTest
         Assert.Contains("(revision 3,", await SucceedAsync("restore", "--at", named, "--output-file", Folder.Child("named.db")));
         Assert.Matches(@"It was current \d+ s ago", await SucceedAsync("restore", "--output-file", Folder.Child("latest.db")));
 
-        await SucceedAsync("restore", "--revision", "2", "--output-dir", Folder.Child("new"));
-        using var restored = await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("new/default") });
+        await SucceedAsync("restore", "--revision", "2", "--output-dir", Folder.Child("new"), $"--initial-cluster=n1={options.PeerUrl}");
+        using var restored = await StartAsync(NetcdProgram, options with { DataDir = Folder.Child("new/n1") });
         await WaitForAsync("(revision 1000000003,");
         Assert.False(Directory.Exists(Folder.Child("backup/left")));
         Assert.Single(Directory.GetDirectories(Folder.Child("backup/dismissed")));

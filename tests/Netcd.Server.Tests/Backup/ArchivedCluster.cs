@@ -23,6 +23,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
 
     private readonly string _scratch;
     private volatile bool _isDown;
+    private volatile bool _isBootstrapping = true;
     private int _uploads;
 
     private ArchivedCluster(ArchiveOptions options) =>
@@ -71,6 +72,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
             await cluster.StartAsync(name, options => options with { InitialCluster = [.. names.Select(RunningCluster.InitialMemberOf)] });
         }
 
+        started._isBootstrapping = false;
         await cluster.PublishedAsync();
         return started;
     }
@@ -167,7 +169,9 @@ internal sealed class ArchivedCluster : IAsyncDisposable
         public byte[]? Read(string name) =>
             owner.IsCold?.Invoke(name) == true ? throw new ColdObjectException($"{name} is cold.", cause: null) : Working.Read(name);
 
-        public IReadOnlyList<string> List(string folder, string after) => Working.List(folder, after);
+        /// <summary>An empty member waits for a store that fails. So at first, one that is down is like a folder without its mount.</summary>
+        public IReadOnlyList<string> List(string folder, string after) =>
+            owner is { IsDown: true, _isBootstrapping: true } ? [] : Working.List(folder, after);
 
         public void Delete(string name) => Working.Delete(name);
 

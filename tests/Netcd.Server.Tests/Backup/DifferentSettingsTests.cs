@@ -41,7 +41,7 @@ public sealed class DifferentSettingsTests : IDisposable
 
         await run.PutAsync("last", "1");
 
-        await run.UntilAsync("c refuses", () => run.Log.Count("Give it the --backup-key-file of the others") > 0);
+        await run.UntilAsync("c refuses", () => run.Log.Count("Give it that --backup-key-file") > 0);
         AssertAllEncrypted(run);
     }
 

@@ -3,7 +3,6 @@ using Netcd.Server.Backup.Archive;
 using Netcd.Server.Cluster;
 using Netcd.Server.Logging;
 using Netcd.TestKit.Files;
-using Netcd.TestKit.Processes;
 using static Netcd.Simulation.Disasters.MemberFate;
 
 namespace Netcd.Simulation.Disasters;
@@ -70,11 +69,13 @@ public sealed class StartTests
     [InlineData(true)]
     public void A_quorum_founds_a_new_cluster_at_an_old_URL(bool isStoreDown)
     {
-        var cluster = isStoreDown ? Boot(Wiped, Wiped, Wiped) : BootWithNewToken();
+        var cluster = BootWithNewToken();
         cluster.Bucket!.IsDown = isStoreDown;
 
         Start(cluster, 0, 1);
-        Assert.NotNull(cluster.FindLeader());
+        Assert.Equal(isStoreDown, cluster.FindLeader() is null);
+        cluster.Bucket.IsDown = false;
+        cluster.Write("first");
         Start(cluster, 2);
         Assert.True(cluster.Hosts[2].HasPublished);
     }
@@ -547,20 +548,23 @@ public sealed class StartTests
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)] // The first has bootstrapped while the object store was down, and has no leader.
-    public void Emptied_members_bootstrap_no_cluster_beside_its_backup(bool doesFirstRun)
+    [InlineData(true)]
+    public void Emptied_members_bootstrap_no_cluster_beside_its_backup(bool isStoreLate)
     {
         var cluster = Boot(Wiped, Wiped, Current, Gone);
         cluster.Hosts.ForEach(static host => host.IsSupervised = true);
-        cluster.Bucket!.IsDown = doesFirstRun;
-        Start(cluster, 0);
+        cluster.Bucket!.IsDown = isStoreLate;
+
+        Start(cluster, 0, 1);
+        cluster.Pass(seconds: 30);
+        Assert.All(cluster.Hosts, static host => Assert.Null(host.Member));
         cluster.Bucket.IsDown = false;
+        cluster.Pass(seconds: 3);
 
-        Start(cluster, 1);
-
-        Assert.Equal((doesFirstRun, false), (cluster.Hosts[0].Member is not null, cluster.Hosts[1].Member is not null));
-        Assert.Contains("but the backup has data of cluster", cluster.Hosts[1].LastRefusal, StringComparison.Ordinal);
-        Assert.Null(cluster.FindLeader());
+        Assert.All(cluster.Hosts, static host => Assert.Null(host.Member));
+        Assert.All(
+            cluster.Hosts[..2],
+            static host => Assert.Contains("but the backup has data of cluster", host.LastRefusal, StringComparison.Ordinal));
 
         var disks = cluster.CopyDisks();
         var restored = SimulatedRestore.Run(RecoveryPlan.Of([ReadCopy(disks[2])], wanted: null), disks, cluster.Bucket, seed: 1);
@@ -592,13 +596,16 @@ public sealed class StartTests
         emptied.Write("afresh");
     }
 
-    [Fact]
-    public void An_initial_member_that_starts_late_joins_the_peers_that_have_begun_the_backup()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_initial_member_that_starts_late_joins_the_peers_that_have_begun_the_backup(bool isStoreDown)
     {
         var cluster = BootWithNewToken();
         Start(cluster, 0, 1);
         cluster.Write("first");
         cluster.AwaitBackup();
+        cluster.Bucket!.IsDown = isStoreDown;
 
         Start(cluster, 2);
 
@@ -669,33 +676,6 @@ public sealed class StartTests
 
         Assert.True(DisasterCluster.Has(cluster.Hosts[0].ServingMember, "new0"));
         Assert.Equal(4, cluster.Leader.Cluster.Members.Count);
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Only_a_member_that_had_the_key_ends_encryption(bool hadKey)
-    {
-        using var folder = new TemporaryDirectory();
-        using var bucket = new MemoryBucket();
-        File.WriteAllText(folder.Child("key"), new string('a', 64));
-        var cluster = new DisasterCluster(voters: 1, [new(), new()], bucket, hour: 1);
-        var (first, second) = (cluster.Hosts[0], cluster.Hosts[1]);
-        cluster.Hosts[..(hadKey ? 2 : 1)].ForEach(
-            host => host.Options = host.Options with { Archive = host.Options.Archive! with { KeyFile = folder.Child("key") } });
-        first.Start();
-        cluster.Rejoin(second, asStandby: false);
-        cluster.AwaitBackup();
-        cluster.Call(leader => leader.TransferLeadershipAsync(second.Id));
-        cluster.Call(async leader => await leader.Changes.RemoveAsync(first.Id, isForced: true, default) is MembershipResult.Done);
-        second.CutPower(CrashKind.KillProcess);
-        second.Options = second.Options with { Archive = second.Options.Archive! with { KeyFile = "" } };
-
-        second.Start();
-        cluster.Pass(seconds: 30);
-
-        using var store = DisasterCluster.Open(cluster.Bucket!);
-        Assert.Equal(hadKey, ArchiveSpan.TryRead(store, store.ListBases()).Count > 0);
     }
 
     internal static SurvivingCopy ReadCopy(MemoryFileSystem disk) =>

@@ -1,4 +1,5 @@
 using Netcd.Configuration;
+using Netcd.Server.Options;
 
 namespace Netcd.Tests.Configuration;
 
@@ -37,6 +38,31 @@ public sealed class BackupFlagsTests
     [InlineData("s3://bucket", "7")]
     public void An_invalid_flag_stops_an_existing_member_too(string url, string retention) =>
         Assert.IsType<CommandLine.Invalid>(Read(memberExists: true, "--backup-url", url, "--backup-retention", retention));
+
+    [Theory]
+    [InlineData(null, null)]
+    [InlineData("", null)]
+    [InlineData("7d", 7)]
+    public void Only_a_retention_with_a_value_counts_as_given(string? variable, int? days)
+    {
+        var variables = new Dictionary<string, string>(variable is null ? [] : [new("ETCD_BACKUP_RETENTION", variable)]);
+
+        Assert.Equal(days, OptionsOf(CommandLine.Read(["--backup-url=s3://bucket"], variables, _ => true)).Archive!.Retention?.Days);
+    }
+
+    [Theory]
+    [InlineData("none", true)]
+    [InlineData("None", true)]
+    [InlineData("", false)]
+    public void Only_the_word_none_ends_the_backup(string url, bool ends)
+    {
+        var options = OptionsOf(Read(memberExists: true, $"--backup-url={url}"));
+
+        Assert.Equal((null, ends), (options.Archive, options.EndsBackup));
+    }
+
+    private static MemberOptions OptionsOf(CommandLine line) =>
+        MemberOptionsFactory.Create(Assert.IsType<CommandLine.RunServer>(line).Settings);
 
     private static CommandLine Read(bool memberExists, params string[] arguments) =>
         CommandLine.Read(arguments, new Dictionary<string, string>(), _ => memberExists);

@@ -96,7 +96,6 @@ public sealed class MemberRejoinerTests : IDisposable
 
     [Theory]
     [InlineData("own", Localhost, $"remove 2, add {Localhost}", Localhost)]
-    [InlineData("former-name", Localhost, $"remove 2, add {Localhost}", Localhost)]
     [InlineData("", Localhost, "", Localhost)] // An interrupted start has added it.
     [InlineData("another", "http://another:2380", $"add {OwnUrl}", OwnUrl)]
     public async Task A_member_without_a_peer_URL_rejoins_at_the_default_that_the_cluster_lists(
@@ -113,7 +112,7 @@ public sealed class MemberRejoinerTests : IDisposable
     }
 
     [Theory]
-    [InlineData("former-name", Localhost, Localhost, $"remove 2, add {Localhost}")] // Its entry resolves to its advertised URL.
+    [InlineData("own", Localhost, Localhost, $"remove 2, add {Localhost}")] // Its entry resolves to its advertised URL.
     [InlineData("", Localhost, Localhost, "")] // The operator has added it.
     [InlineData("another", "http://127.0.0.2:2380", Localhost, $"add {Localhost}")]
     [InlineData("own", Localhost, Loopback, $"add {Loopback}")] // Its flags do not have that host name.
@@ -158,6 +157,17 @@ public sealed class MemberRejoinerTests : IDisposable
         _cluster.RunningChecksLeft = 6;
         await PrepareAsync();
         Assert.Equal(["remove 2", $"add {OwnUrl}"], _cluster.Changes);
+    }
+
+    [Fact]
+    public async Task A_stopped_member_of_another_name_is_not_removed()
+    {
+        _cluster.Members.Add(Row(Old, "another", [OwnUrl]));
+
+        var refused = await Assert.ThrowsAsync<MemberStartException>(PrepareAsync);
+
+        Assert.Contains("member 2 (another), but this member is named own", refused.Message);
+        Assert.Empty(_cluster.Changes);
     }
 
     [Fact]

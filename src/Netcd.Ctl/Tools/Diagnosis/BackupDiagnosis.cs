@@ -19,6 +19,10 @@ internal static class BackupDiagnosis
     private static IEnumerable<Finding> CheckWriter(IReadOnlyList<MemberHealthMetrics> members, double? appliedMin) =>
         members.All(member => member.IsBackupWriter is null) ? [] : [members.FirstOrDefault(member => member.IsBackupWriter == true) switch
         {
+            null when members.Any(static member => member.LacksBackupUrl == true) => new(
+                FindingLevel.Fault, "The backup has stopped: a member that had one has started without --backup-url",
+                "Give every netcd its --backup-url again. To end the backup on purpose, start each once with --backup-url none.",
+                Alert.NetcdBackupWithoutWriter),
             null => new(
                 FindingLevel.Warning, "No member that responds writes the backup",
                 "Start the members that are down, and give every netcd the same --backup-url and --backup-key-file.",

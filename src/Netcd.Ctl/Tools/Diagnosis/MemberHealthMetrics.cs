@@ -131,6 +131,9 @@ internal sealed record MemberHealthMetrics
     /// <summary>Whether it writes the continuous backup; null without <c>--backup-url</c>.</summary>
     public bool? IsBackupWriter { get; private init; }
 
+    /// <summary>Whether it has had a backup, and has started without <c>--backup-url</c>.</summary>
+    public bool? LacksBackupUrl { get; private init; }
+
     /// <summary>Whether the backup that another member writes is missing where this one looks for it.</summary>
     public bool? IsApartFromBackup { get; private init; }
 
@@ -232,6 +235,7 @@ internal sealed record MemberHealthMetrics
             Certificates = [.. ReadCertificates(metrics)],
             PrefixQuotas = [.. ReadPrefixQuotas(metrics, "bytes"), .. ReadPrefixQuotas(metrics, "keys")],
             ActiveGuards = [.. Raised("netcd_guard_active").Select(static sample => (sample["guard"], sample["action"] == "refuse"))],
+            LacksBackupUrl = Flag("netcd_backup_url_missing"),
             IsBackupWriter = Flag("netcd_backup_is_writer"),
             HistoriesLeftBehind = [.. Raised("netcd_backup_history_left_behind").Select(static sample => sample["history"])],
             OtherHistories =

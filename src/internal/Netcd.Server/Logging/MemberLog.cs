@@ -320,9 +320,23 @@ internal static partial class MemberLog
             + "\"netcdctl archive dismiss\" ends this warning")]
     public static partial void ArchiveLeftBehind(ILogger logger, string history);
 
-    [LoggerMessage(EventId = 7502, Level = LogLevel.Warning,
-        Message = "this empty member bootstraps without knowing whether the backup has data of its cluster: {Problem}")]
-    public static partial void BootstrapsWithoutBackup(ILogger logger, string problem);
+    [LoggerMessage(EventId = 7520, Level = LogLevel.Error,
+        Message = "this empty member waits until it can read the backup, which may have data of its cluster: {Problem}. Check what "
+            + "--backup-url names. For a new cluster that cannot wait, give --backup-url none")]
+    public static partial void WaitsForBackup(ILogger logger, string problem);
+
+    [LoggerMessage(EventId = 7521, Level = LogLevel.Error,
+        Message = "this member has had a continuous backup, but has no --backup-url, so it backs up nothing. Give it that flag again. "
+            + "To end the backup on purpose, start it once with --backup-url none")]
+    public static partial void BackupUrlIsMissing(ILogger logger);
+
+    [LoggerMessage(EventId = 7522, Level = LogLevel.Warning,
+        Message = "--backup-retention is not given, so the backup keeps {Days} days, as it did before. Give that flag to change this")]
+    public static partial void RetentionIsRemembered(ILogger logger, double days);
+
+    [LoggerMessage(EventId = 7523, Level = LogLevel.Warning,
+        Message = "the backup cannot note that --restore-at has taken effect, so that time would apply again: {Problem}")]
+    public static partial void RestoreIsNotNoted(ILogger logger, string problem);
 
     [LoggerMessage(EventId = 7180, Level = LogLevel.Error, Message = "{Reason}")]
     public static partial void StartWaits(ILogger logger, string reason);

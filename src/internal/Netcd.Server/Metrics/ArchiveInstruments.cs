@@ -4,15 +4,21 @@ using Netcd.Server.Backup.Archiving;
 
 namespace Netcd.Server.Metrics;
 
-/// <summary>The metrics of the continuous backup, if the member has one.</summary>
+/// <summary>The metrics of the continuous backup, if the member has one or should have one.</summary>
 internal static class ArchiveInstruments
 {
     public static void Add(Meter meter, Member member)
     {
-        if (member.ArchiveStatus is not null)
+        if (member.ArchiveStatus is null && !member.LacksBackupUrl)
         {
-            Add(meter, () => member.ArchiveStatus);
+            return;
         }
+
+        var stopped = new ArchiveStatus(IsWriter: false, LastWrite: null, BehindSince: null, Gaps: 0);
+        Add(meter, () => member.ArchiveStatus ?? stopped);
+        meter.CreateObservableGauge(
+            "netcd_backup_url_missing", () => member.LacksBackupUrl ? 1.0 : 0, unit: null,
+            "Whether this member has had a backup, and has started without --backup-url.");
     }
 
     public static void Add(Meter meter, Func<ArchiveStatus?> readStatus)

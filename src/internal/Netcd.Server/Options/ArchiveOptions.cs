@@ -8,17 +8,21 @@ namespace Netcd.Server.Options;
 /// <param name="Url">A directory or <c>s3://bucket/prefix</c> (<c>--backup-url</c>).</param>
 public sealed record ArchiveOptions(string Url)
 {
+    public static readonly TimeSpan DefaultRetention = TimeSpan.FromDays(7);
+
     /// <summary>The file with the key (<c>--backup-key-file</c>); empty for no encryption.</summary>
     public string KeyFile { get; init; } = "";
 
-    /// <summary>How far back a restore can go (<c>--backup-retention</c>).</summary>
-    public TimeSpan Retention { get; init; } = TimeSpan.FromDays(7);
+    /// <summary>How far back a restore can go (<c>--backup-retention</c>); null to keep what the backup remembers.</summary>
+    public TimeSpan? Retention { get; init; }
 
     /// <summary>The points that are kept for longer (<c>--backup-keep</c>).</summary>
     public KeepRule Keep { get; init; }
 
     /// <summary>Opens a bucket. Only the executables can, so that the packages do not depend on the SDKs of clouds.</summary>
     public Func<BucketUrl, IObjectStore> OpenBucket { get; init; } = static _ => throw new IOException("This program has no buckets.");
+
+    internal TimeSpan RetentionOrDefault => Retention ?? DefaultRetention;
 
     /// <summary>The memory for objects that a replay reads ahead; 0 to read one after another, on the caller's thread.</summary>
     internal long ReadAheadBytes { get; init; }

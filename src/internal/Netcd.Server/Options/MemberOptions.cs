@@ -178,6 +178,9 @@ public sealed record MemberOptions
     /// <summary>Where the cluster keeps its continuous backup; null for none.</summary>
     public ArchiveOptions? Archive { get; init; }
 
+    /// <summary>Whether the lack of <see cref="Archive"/> is meant (<c>--backup-url none</c>), also at later starts.</summary>
+    public bool EndsBackup { get; init; }
+
     /// <summary>The settings of its APIs and ports that it compares with its peers', as in <see cref="SharedSettings"/>.</summary>
     public ImmutableDictionary<string, string> HostSettings { get; init; } = [];
 

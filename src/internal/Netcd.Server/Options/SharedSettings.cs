@@ -100,7 +100,7 @@ public sealed record SharedSettings(ImmutableSortedDictionary<string, string> Va
         if (options.Archive is { } archive)
         {
             values[BackupKey] = backupKeyId is null ? None : $"key {backupKeyId}";
-            values[BackupRetention] = Format(archive.Retention);
+            values[BackupRetention] = Format(archive.RetentionOrDefault);
             values[BackupKeep] = $"{archive.Keep}";
         }
 

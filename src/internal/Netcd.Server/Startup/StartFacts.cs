@@ -27,12 +27,15 @@ public enum PeerVerdict
 /// <summary>What the backup has beyond a member's log.</summary>
 public enum BackupLead
 {
-    /// <summary>Nothing, or the store does not report it.</summary>
+    /// <summary>Nothing. A forced start also assumes that of an object store that is down.</summary>
     None,
     Newer,
 
     /// <summary>Newer writes, which cannot be appended to the log.</summary>
     OutOfReach,
+
+    /// <summary>The object store has failed, or has not responded yet.</summary>
+    Unanswered,
     Unread,
 }
 

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Disk;
 using Netcd.Raft;
-using Netcd.Server.Backup.Archive;
 using Netcd.Server.Cluster;
 using Netcd.Server.Lifecycle;
 using Netcd.Server.Logging;
@@ -16,7 +15,6 @@ internal sealed class StartPlanner(
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan BackupTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>A cluster that is silent for so long is gone. A unit restarts a member within a third of that.</summary>
     private static readonly TimeSpan GoneAfter = TimeSpan.FromSeconds(15);
@@ -37,6 +35,7 @@ internal sealed class StartPlanner(
     public async Task<(StartStep Step, string? Reason)> PlanAsync(
         StoredMembership? stored, PersistedRaftState log, CancellationToken cancellationToken)
     {
+        using var ownBackup = new OwnBackupSearch(options, time, logger);
         for (var facts = ReadFacts(stored); ;)
         {
             Invariant.Holds(!directory.Startup.HasBegunWriting);
@@ -54,12 +53,16 @@ internal sealed class StartPlanner(
                     facts = facts with { Peers = PeerVerdict.Unasked };
                     break;
                 case (StartStep.ReadBackup, _) when facts is { HasData: false, Identity: { } identity }:
-                    var cluster = await FindOwnBackupAsync(identity, cancellationToken);
+                    var (lead, cluster) = await ownBackup.ReadAsync(identity, cancellationToken);
 
                     // The peers may have elected a leader and begun that backup since they were asked.
                     facts = cluster is null
-                        ? facts with { Backup = BackupLead.None }
-                        : facts with { Backup = BackupLead.Newer, BackupCluster = cluster, Peers = PeerVerdict.Unasked };
+                        ? facts with { Backup = lead }
+                        : facts with { Backup = lead, BackupCluster = cluster, Peers = PeerVerdict.Unasked };
+                    break;
+                case (StartStep.WaitForBackup, _):
+                    await ownBackup.WaitAsync(cancellationToken);
+                    facts = facts with { Backup = BackupLead.Unread, Peers = PeerVerdict.Unasked };
                     break;
                 case (StartStep.ReadBackup, _):
                     Newer = await BackupCatchUp.ReadAsync(options, directory.BackupTimelines, log, time, logger);
@@ -88,29 +91,6 @@ internal sealed class StartPlanner(
         Peers = PeerVerdict.Unasked,
         Backup = BackupLead.Unread,
     };
-
-    /// <summary>Returns this member's cluster if the backup has it. A store that is down must not keep a new one from starting.</summary>
-    private async Task<ClusterId?> FindOwnBackupAsync(WalMetadata identity, CancellationToken cancellationToken)
-    {
-        if (options.Archive is not { } archive)
-        {
-            return null;
-        }
-
-        try
-        {
-            return await options.Threads.CallAsync(() =>
-            {
-                using var store = ArchiveStore.Open(archive, time);
-                return new MemberNotes(store).FindCluster(identity.Member, identity.Cluster);
-            }).WaitAsync(BackupTimeout, time, cancellationToken);
-        }
-        catch (Exception failure) when (failure is IOException or TimeoutException)
-        {
-            MemberLog.BootstrapsWithoutBackup(logger, failure.Message);
-            return null;
-        }
-    }
 
     private Task WaitAsync(StartFacts facts, CancellationToken cancellationToken)
     {

@@ -29,6 +29,9 @@ public enum StartStep
 
     /// <summary>Read the backup, and choose again.</summary>
     ReadBackup,
+
+    /// <summary>Wait for the object store, and then ask the peers again.</summary>
+    WaitForBackup,
 }
 
 /// <summary>Decides whether a member continues a history or begins one (decision 82). The first row that fits applies.</summary>
@@ -76,6 +79,7 @@ public static class StartTable
 
         // A late initial member finds the backup that its running peers have begun.
         { Backup: BackupLead.Unread, IsClusterRunning: false } => (StartStep.ReadBackup, null),
+        { Backup: BackupLead.Unanswered, IsClusterRunning: false } => (StartStep.WaitForBackup, null),
         { Backup: BackupLead.Newer, IsClusterRunning: false } => (StartStep.Refuse,
             $"{facts.DataDirectory} is empty, but the backup has data of cluster {facts.BackupCluster}. Mount the disk, start a member "
             + "that has the data, or let \"netcdctl recover\" give the steps. To start without that data, set a new "

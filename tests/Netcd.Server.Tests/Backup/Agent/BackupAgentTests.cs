@@ -625,6 +625,31 @@ public sealed class BackupAgentTests : IDisposable
         Assert.InRange((_world.Clock.GetUtcNow() - _world.ReadTimelines()[0][0].First.Time).TotalSeconds, 40, 100);
     }
 
+    [Fact]
+    public async Task An_agent_without_a_retention_keeps_the_one_that_another_was_given()
+    {
+        var archive = _world.Options.Archive;
+        _world.Options = _world.Options with { Archive = archive with { Retention = TimeSpan.FromDays(90) } };
+        var first = await _world.StartAndCatchUpAsync();
+        await _world.PassAsync(seconds: 5);
+        await first.StopAsync(kills: false);
+        var start = _world.ReadTimelines()[0][0].First;
+
+        _world.Options = _world.Options with { Archive = archive };
+        var second = await _world.StartAndCatchUpAsync();
+        for (var round = 0; round < 3; round++)
+        {
+            _world.Clock.Jump(TimeSpan.FromDays(10));
+            WriteMany(2);
+            await _world.PassAsync(seconds: 30);
+        }
+
+        await second.StopAsync(kills: false);
+
+        Assert.Equal(start, _world.ReadTimelines()[0][0].First);
+        Assert.True(_world.Log.Has("the backup keeps 90 days"), _world.Log.All);
+    }
+
     private void WriteMany(int count)
     {
         for (var i = 0; i < count; i++)

@@ -28,7 +28,8 @@ internal sealed class ChainAppender : IAsyncDisposable
             archive, replica.Store, () => Task.FromResult(replica.Freeze()), StartUpload, Replica.LeaseTtlSecondsMin, pacer, agent.Threads,
             agent.Logger);
         _writer = new ChainWriter(archive, replica.Store, chain, claim) { IsOnTrial = false };
-        _upkeep = new ChainUpkeep(_writer, archive, options, () => options.Retention, bases, agent.Threads, agent.Time, agent.Logger);
+        var retention = new RetentionChoice(archive, options, () => options.RetentionOrDefault, agent.Logger);
+        _upkeep = new ChainUpkeep(_writer, archive, options, retention, bases, agent.Threads, agent.Time, agent.Logger);
         _check = new Deadline(agent.Time);
         agent.Progress.UpdateArchive(static status => status with { Verifications = null });
 

@@ -119,13 +119,15 @@ public sealed class ArchiveStore : IDisposable
         Objects.TryCreate($"{claim}", upload.Item2);
     }
 
+    /// <summary>Stores an object that has all its meaning in its name.</summary>
+    internal void CreateNote(string name) => Objects.TryCreate(name, Seal(name, content: []));
+
     /// <summary>Shows that a member may upload, by an empty object that no reader lists, and deletes that again.</summary>
     /// <remarks>Each has a new name, since a bucket with a retention policy refuses a second upload.</remarks>
     internal void Probe(MemberId member)
     {
         var folder = $"{ProbeFolder}{member.Value:x16}/";
-        var name = $"{folder}{NowMs:x16}";
-        Objects.TryCreate(name, Seal(name, content: []));
+        CreateNote($"{folder}{NowMs:x16}");
         TryDelete(Objects.List(folder, after: ""));
     }
 
@@ -204,6 +206,14 @@ public sealed class ArchiveStore : IDisposable
         }
 
         return null;
+    }
+
+    /// <summary>Returns whether the newest of some bases that is intact needs another key than this store's.</summary>
+    internal bool EndsWithOtherKey(IEnumerable<BaseName> bases)
+    {
+        var hasOtherKey = false;
+        FindUsable(bases.Reverse().TakeWhile(_ => !hasOtherKey), fault => hasOtherKey = fault.HasOtherKey);
+        return hasOtherKey;
     }
 
     /// <exception cref="ArchiveException">The object is missing, cold or damaged, or the key does not fit.</exception>

@@ -71,7 +71,7 @@ public sealed class LeftTimelines(ArchiveStore archive)
         if (new TimelineActivity(archive).FindLastMs(timeline) is { } lastMs && EndName(timeline, lastMs) is var name
             && !archive.Objects.List(EndFolder, after: "").Contains(name))
         {
-            archive.Objects.TryCreate(name, archive.Seal(name, content: []));
+            archive.CreateNote(name);
         }
     }
 
@@ -92,7 +92,7 @@ public sealed class LeftTimelines(ArchiveStore archive)
     {
         foreach (var name in notes.Except(notes is [] ? [] : ListNotes(timeline)).Select(note => $"{Folder}{timeline}/{note}"))
         {
-            archive.Objects.TryCreate(name, archive.Seal(name, content: []));
+            archive.CreateNote(name);
         }
     }
 

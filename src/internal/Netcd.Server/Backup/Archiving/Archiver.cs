@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Netcd.Server.Backup.Archive;
-using Netcd.Server.Cluster;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
 using Netcd.Server.Scheduling;
@@ -14,7 +13,7 @@ namespace Netcd.Server.Backup.Archiving;
 internal sealed class Archiver(
     ArchiveStore archive,
     ArchiveOptions options,
-    PeerSettings settings,
+    RetentionChoice retentionChoice,
     AppliedTail tail,
     WriterChoice choice,
     ClusterTimeline timeline,
@@ -269,7 +268,7 @@ internal sealed class Archiver(
             Report(failure);
             search.Retention.Set(ArchiveRetention.Interval);
             var retention = new ArchiveRetention(archive, chain, search.Age, stopping);
-            await threads.Run(() => retention.Run(settings.Safer.BackupRetention, ownIndex: 0));
+            await threads.Run(() => retention.Run(retentionChoice.Settle(chain), ownIndex: 0));
             return null;
         }
     }

@@ -8,7 +8,7 @@ namespace Netcd.Server.Backup.Archiving;
 /// <summary>Decides where a member goes on: at the end of its cluster's timeline if its log has that, or else in a new chain.</summary>
 internal sealed class ChainFinder(
     ArchiveStore archive, AppliedTail tail, WalBackfill wal, ClusterTimeline timeline, ClaimJudge judge, WriterChoice choice,
-    IMemberThreads threads, ILogger logger)
+    MemberNotes notes, IMemberThreads threads, ILogger logger)
 {
     /// <summary>The newest timelines with this cluster's ID that a member without a tag examines.</summary>
     private const int TimelinesMax = 8;
@@ -53,15 +53,8 @@ internal sealed class ChainFinder(
 
         if (end is null)
         {
-            // A forced cluster has no peer left that could say that it encrypts.
-            if (archive.KeyId is null && await FindPredecessorAsync() is { } newest
-                && await threads.CallAsync(() => TimelineEnd.Read(archive, newest)) is { Chain: null, Fault.HasOtherKey: true })
-            {
-                throw new ArchiveException(
-                    $"history {newest[0].Chain.TimelineId} of this cluster is encrypted, and this member has no key, "
-                    + "so it uploads nothing. "
-                    + "Give it that --backup-key-file, or another --backup-url.");
-            }
+            // A forced or restored cluster has no peer left that could say that it encrypts.
+            await RefuseClearTextAsync(PredecessorsIn);
 
             // A former leader may have a newer tag, which it could not spread. That must not win when it returns.
             if (probe is { HasQuorum: true, IsUnanimous: false } && tag.Term < term)
@@ -78,7 +71,10 @@ internal sealed class ChainFinder(
 
             var left = new LeftTimelines(archive);
             await threads.Run(() => left.Add(tag.TimelineId, left.Find(tag.TimelineId, timeline.Parent)));
-            if (timeline.Parent is { IsDismissed: true, History: var parent })
+
+            // At other addresses it may be a test copy, which must not take the original's place in a later restore.
+            if (timeline.Parent is { IsDismissed: true, History: var parent }
+                && await threads.CallAsync(() => notes.SharesAddress(parent, timeline.PeerUrls)) == true)
             {
                 await threads.Run(() => left.GiveUp(parent));
             }
@@ -88,13 +84,7 @@ internal sealed class ChainFinder(
 
         if (end.Chain is not { } chain)
         {
-            // A member that never had the key may only have outlived those that have it.
-            if (archive.KeyId is null && end.Fault is { HasOtherKey: true } && !(choice.AgreesOnClearText && timeline.HadKey))
-            {
-                throw new ArchiveException(
-                    "it is encrypted, and this member has no key, so it uploads nothing. Give it the --backup-key-file of the others.");
-            }
-
+            await RefuseClearTextAsync(timelines => timelines.Where(bases => bases.Key == tag.TimelineId));
             MemberLog.ArchiveNewChain(logger, tag.TimelineId, end.Fault!.Message); // An end without a chain has a fault.
             return Start(tag, last, end, claims);
         }
@@ -190,10 +180,28 @@ internal sealed class ChainFinder(
         };
     }
 
-    /// <summary>Returns the bases of this cluster's newest timeline, or else of the one that it was restored from.</summary>
-    private async Task<List<BaseName>?> FindPredecessorAsync() => (await ListTimelinesAsync()).FirstOrDefault()
-        ?? (timeline.Parent is not { } parent ? null : (await threads.CallAsync(archive.ListBases))
-            .GroupBy(static name => name.Chain.TimelineId).FirstOrDefault(bases => bases.Key == parent.History)?.ToList());
+    /// <summary>A missing key proves no decision to stop encrypting: a secret or a template may have failed.</summary>
+    /// <param name="choose">Chooses the timelines that count, of all in the order in which their last chains began.</param>
+    /// <exception cref="ArchiveException">This member has no key, and one of those timelines ends encrypted.</exception>
+    private async Task RefuseClearTextAsync(
+        Func<List<IGrouping<string, BaseName>>, IEnumerable<IGrouping<string, BaseName>>> choose)
+    {
+        if (archive.KeyId is null && await threads.CallAsync(FindEncrypted) is { } encrypted)
+        {
+            throw new ArchiveException(
+                $"history {encrypted} is encrypted, and this member has no key, so it uploads nothing. "
+                + "Give it that --backup-key-file. A backup without encryption needs another --backup-url.");
+        }
+
+        string? FindEncrypted() =>
+            choose([.. archive.ListBases().GroupBy(static name => name.Chain.TimelineId).OrderBy(static one => one.Last().Chain.StartMs)])
+                .FirstOrDefault(archive.EndsWithOtherKey)?.Key;
+    }
+
+    /// <summary>Returns the backup's newest timeline, this cluster's newest, and the one that it was restored from.</summary>
+    private IEnumerable<IGrouping<string, BaseName>> PredecessorsIn(List<IGrouping<string, BaseName>> timelines) => timelines.TakeLast(1)
+        .Union(timelines.Where(bases => bases.First().Chain.Cluster == timeline.Cluster).TakeLast(1))
+        .Union(timelines.Where(bases => bases.Key == timeline.Parent?.History));
 
     private async Task<TimelineEnd?> ReadEndAsync(uint history) =>
         await ListBasesAsync(history) is { } bases ? await threads.CallAsync(() => TimelineEnd.Read(archive, bases)) : null;

@@ -21,7 +21,7 @@ internal sealed class ChainUpkeep : IDisposable
     private readonly ChainWriter _writer;
     private readonly ArchiveStore _archive;
     private readonly ArchiveOptions _options;
-    private readonly Func<TimeSpan> _readRetention;
+    private readonly RetentionChoice _retentionChoice;
     private readonly BaseWriter _bases;
     private readonly IMemberThreads _threads;
     private readonly TimeProvider _time;
@@ -41,11 +41,11 @@ internal sealed class ChainUpkeep : IDisposable
     private volatile int _clearBases;
 
     public ChainUpkeep(
-        ChainWriter writer, ArchiveStore archive, ArchiveOptions options, Func<TimeSpan> readRetention, BaseWriter bases,
+        ChainWriter writer, ArchiveStore archive, ArchiveOptions options, RetentionChoice retention, BaseWriter bases,
         IMemberThreads threads, TimeProvider time, ILogger logger)
     {
         (_writer, _archive, _options, _bases, _threads, _time, _logger) = (writer, archive, options, bases, threads, time, logger);
-        _readRetention = readRetention;
+        _retentionChoice = retention;
         _startedAt = time.GetTimestamp();
         _retry = new Deadline(time);
         _retention = new Deadline(time);
@@ -58,7 +58,7 @@ internal sealed class ChainUpkeep : IDisposable
     public Func<KeepRule> ReadKeepRule { get; init; }
 
     /// <summary>Stores the <see cref="MemberNotes"/>, and blocks. An agent has none.</summary>
-    public Action? NoteMembers { get; init; }
+    public Action<ChainName>? NoteMembers { get; init; }
 
     /// <inheritdoc cref="ArchiveStatus.ClearBases"/>
     public int ClearBases => _clearBases;
@@ -98,13 +98,14 @@ internal sealed class ChainUpkeep : IDisposable
         {
             var retention = new ArchiveRetention(_archive, Chain, _time.GetElapsedTime(_startedAt), _abandon.Token);
             _retention.Set(ArchiveRetention.Interval);
-            _chore = _threads.Run(() => retention.Run(_readRetention(), _writer.Claim.Latest.Index));
+            _chore = _threads.Run(() => retention.Run(_retentionChoice.Settle(Chain), _writer.Claim.Latest.Index));
         }
         else if (mayStartBase && !_areMembersNoted && NoteMembers is { } noteMembers)
         {
             _chore = _threads.Run(() =>
             {
-                noteMembers();
+                _retentionChoice.Note(Chain); // The member may stop before it may delete.
+                noteMembers(Chain.Name);
                 _areMembersNoted = true;
             });
         }
@@ -203,10 +204,11 @@ internal sealed class ChainUpkeep : IDisposable
 
     /// <summary>An idle cluster renews its base too, so that no object has to stay readable for much longer than the retention.</summary>
     private bool IsBaseDue(long nowMs) => Chain.Base is not var (name, manifest)
-        || nowMs - name.TakenMs >= Math.Max(_options.Retention.TotalMilliseconds, _options.CheckInterval.TotalMilliseconds)
+        || nowMs - name.TakenMs >= Math.Max(_options.RetentionOrDefault.TotalMilliseconds, _options.CheckInterval.TotalMilliseconds)
         || (Chain.Head.Last.Id.Index > name.Index
             && (Chain.Head.Segments - manifest.Head.Segments >= _options.SegmentsPerBase
                 || Chain.Head.LogBytes - manifest.Head.LogBytes >= Math.Max(LogBytesPerBaseMin, manifest.Bytes)
                 || (KeepRule.DayOf(nowMs) != KeepRule.DayOf(name.TakenMs) && ReadKeepRule().KeepsAny)
-                || Math.Abs(nowMs - name.TakenMs) >= Math.Min(BaseAgeMax.TotalMilliseconds, _options.Retention.TotalMilliseconds / 2)));
+                || Math.Abs(nowMs - name.TakenMs)
+                    >= Math.Min(BaseAgeMax.TotalMilliseconds, _options.RetentionOrDefault.TotalMilliseconds / 2)));
 }

@@ -37,8 +37,9 @@ internal sealed class ClusterTimeline(
     /// <inheritdoc cref="BackupTimelineMarkers.ReadParent"/>
     public ParentTimeline? Parent { get; } = markers.ReadParent();
 
-    /// <inheritdoc cref="BackupTimelineMarkers.HadKey"/>
-    public bool HadKey { get; } = markers.HadKey;
+    /// <summary>Those of each member.</summary>
+    public IReadOnlyList<IReadOnlyList<string>> PeerUrls =>
+        [.. membership.Current.Members.Values.Select(static IReadOnlyList<string> (member) => member.PeerUrls)];
 
     /// <summary>Returns the tag that a directory has; null if it has none.</summary>
     public static TimelineTag? ReadTag(BackupTimelineMarkers markers) => markers.ReadTags().Select(TimelineTag.Parse).OfType<TimelineTag>()

@@ -22,10 +22,6 @@ internal sealed class WriterChoice(
     /// <summary>False for a member without a key while a peer has one.</summary>
     public bool MayUpload => IsFit(settings.Own);
 
-    /// <summary>Whether every netcd has said that it has no key. One that has said nothing may have one.</summary>
-    public bool AgreesOnClearText =>
-        membership.Current.Members.Keys.All(id => peers.IsEtcd(id) || settings.Of(id) is { EncryptsBackup: false });
-
     /// <summary>Whether this member leads or, if the leader cannot write, is the connected member with the lowest ID that can.</summary>
     public bool IsChosen => IsChosenUnder(progress.Leader);
 

@@ -47,6 +47,8 @@ public sealed class OldTimeline
             .Select(static one => $"{one}"));
         DeleteAll(new LeftTimelines(_archive).HandOver(_id));
         DeleteAll(_archive.Objects.List(Verification.FolderOf(_id), after: ""));
+        DeleteAll(_archive.Objects.List(MemberNotes.AddressFolderOf(_id), after: ""));
+        DeleteAll(RetentionNote.List(_archive).Where(note => note.TimelineId == _id).Select(static note => $"{note}"));
         DeleteAll(_archive.ListSegments(ArchiveStore.LogFolder, after: "").Where(name => name.Chain.TimelineId == _id)
             .Select(static name => $"{name}"));
         DeleteAll(ListIn(ArchiveStore.PartFolder));

@@ -215,7 +215,7 @@ public sealed class MemberRejoiner(
 
         if (own is not null)
         {
-            await RequireStoppedAsync(own, cancellationToken);
+            await RequireReplaceableAsync(own, cancellationToken);
             MemberLog.ReplacesLost(logger, own.Id, options.DataDirectory);
             await RetryAsync(TryRemoveAsync, MemberLog.RejoinIsRefused, cancellationToken);
         }
@@ -248,7 +248,7 @@ public sealed class MemberRejoiner(
         {
             await WaitForQuorumAsync(cancellationToken);
             own = (await WaitForListAsync(cancellationToken)).Members.FirstOrDefault(IsAtOwnUrl) ?? own;
-            await RequireStoppedAsync(own, cancellationToken);
+            await RequireReplaceableAsync(own, cancellationToken);
             return await cluster.RemoveAsync(own.Id, cancellationToken);
         }
     }
@@ -291,8 +291,8 @@ public sealed class MemberRejoiner(
         }
     }
 
-    /// <summary>Refuses to replace a member that is running: this process then has a copy of that member's flags.</summary>
-    private async Task RequireStoppedAsync(RemoteMember own, CancellationToken cancellationToken)
+    /// <summary>Refuses to replace a member that is running, or has another name: this process then has a copy of its flags.</summary>
+    private async Task RequireReplaceableAsync(RemoteMember own, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
         while (await IsRunningAsync(own, cancellationToken))
@@ -306,6 +306,14 @@ public sealed class MemberRejoiner(
             }
 
             await Task.Delay(RetryInterval, time, cancellationToken);
+        }
+
+        if (!IsPod && own.Name.Length > 0 && own.Name != options.Name)
+        {
+            throw new MemberStartException(
+                $"--rejoin: the peer URL {string.Join(',', own.PeerUrls)} belongs to member {own.Id} ({own.Name}), but this member is "
+                + $"named {options.Name}; nothing was changed. Give a new member its own --initial-advertise-peer-urls. To replace that "
+                + $"member, take its --name, or first run: ETCDCTL_API=3 netcdctl member remove {own.Id}");
         }
     }
 

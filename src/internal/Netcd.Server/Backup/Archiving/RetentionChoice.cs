@@ -1,0 +1,86 @@
+using Microsoft.Extensions.Logging;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Logging;
+using Netcd.Server.Options;
+
+namespace Netcd.Server.Backup.Archiving;
+
+/// <summary>Chooses how far back a writer keeps its timeline. Only a flag that is given lowers that. Every call blocks.</summary>
+/// <param name="archive">The archive, which remembers the choice.</param>
+/// <param name="options">The writer's options.</param>
+/// <param name="readLongest">Returns the longest retention that the writer or a peer has, be it by default.</param>
+/// <param name="logger">Is told of a retention that no flag names.</param>
+internal sealed class RetentionChoice(ArchiveStore archive, ArchiveOptions options, Func<TimeSpan> readLongest, ILogger logger)
+{
+    private TimeSpan _logged;
+
+    /// <summary>Remembers the retention beside any other, and so cannot lower it.</summary>
+    public void Note(OpenChain chain)
+    {
+        var notes = RetentionNote.List(archive);
+        Add(Choose(chain, notes), notes);
+    }
+
+    /// <summary>Returns the retention by which the writer may delete, and remembers it in place of any other.</summary>
+    public TimeSpan Settle(OpenChain chain)
+    {
+        var notes = RetentionNote.List(archive);
+        var chosen = Choose(chain, notes);
+        try
+        {
+            Add(chosen, notes);
+            archive.TryDelete(notes.Where(note => note.TimelineId == chosen.TimelineId && note != chosen).Select(static note => $"{note}"));
+        }
+        catch (IOException)
+        {
+            // The object store may be full, which only the deletions end. The next run stores the note.
+        }
+
+        return chosen.Retention;
+    }
+
+    private RetentionNote Choose(OpenChain chain, List<RetentionNote> notes)
+    {
+        var chosen = new RetentionNote(chain.Name.TimelineId, readLongest());
+        if (options.Retention is not null)
+        {
+            return chosen;
+        }
+
+        // A restored cluster has a new timeline, and may have lost the flag with its machines.
+        var own = notes.FindAll(note => note.TimelineId == chosen.TimelineId);
+        var remembered = own is []
+            ? notes.Select(static note => note.Retention).Append(InferFromBases(chain)).Max()
+            : own.Max(static note => note.Retention);
+        if (remembered <= chosen.Retention)
+        {
+            return chosen;
+        }
+
+        if (_logged != remembered)
+        {
+            _logged = remembered;
+            MemberLog.RetentionIsRemembered(logger, Math.Round(remembered.TotalDays, digits: 1));
+        }
+
+        return chosen with { Retention = remembered };
+    }
+
+    /// <summary>For a timeline without a note. The default leaves only one base from before its period, so two prove a longer one.</summary>
+    private TimeSpan InferFromBases(OpenChain chain)
+    {
+        var ages = archive.ListBases().Where(name => name.Chain.TimelineId == chain.Name.TimelineId)
+            .Select(name => TimeSpan.FromMilliseconds(chain.FromMs - name.TakenMs)).ToList();
+        return ages is [var oldest, var second, ..] && second > ArchiveOptions.DefaultRetention + TimeSpan.FromDays(1)
+            ? TimeSpan.FromDays(Math.Ceiling(oldest.TotalDays))
+            : TimeSpan.Zero;
+    }
+
+    private void Add(RetentionNote note, List<RetentionNote> existing)
+    {
+        if (!existing.Contains(note))
+        {
+            archive.CreateNote($"{note}");
+        }
+    }
+}

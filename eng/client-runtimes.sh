@@ -1,6 +1,6 @@
 #!/bin/sh
-# Runs the client packages in a program outside the checkout: trimmed on .NET 8 and 10, and as native AOT for .NET 8 and 11.
-# On the .NET 11 runtime the program also hosts an embedded member, and the clients use that.
+# Runs the client packages in a program outside the checkout: trimmed, and as native AOT.
+# In a third run, the program also hosts an embedded member, and the clients use that.
 #   eng/client-runtimes.sh SERVER        (the path of netcd)
 # Any trimming or AOT warning is an error. Needs gcc and openssl; NuGet supplies the runtimes. Uses the ports 21581 to 21584.
 set -eu
@@ -25,13 +25,12 @@ cat >"$work/app/app.csproj" <<PROJECT
 <Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
     <OutputType>Exe</OutputType>
-    <TargetFramework>\$(AppFramework)</TargetFramework>
+    <TargetFramework>net11.0</TargetFramework>
     <Nullable>enable</Nullable>
     <ImplicitUsings>enable</ImplicitUsings>
     <InvariantGlobalization>true</InvariantGlobalization>
     <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
     <TrimmerSingleWarn>false</TrimmerSingleWarn>
-    <DisableTransitiveFrameworkReferenceDownloads>true</DisableTransitiveFrameworkReferenceDownloads>
     <RestoreAdditionalProjectSources>$work/packages</RestoreAdditionalProjectSources>
     <RestorePackagesPath>$work/cache</RestorePackagesPath>
   </PropertyGroup>
@@ -40,9 +39,7 @@ cat >"$work/app/app.csproj" <<PROJECT
     <PackageReference Include="Netcd.Client.V3" Version="$version" />
     <PackageReference Include="Netcd.Extensions.Client" Version="$version" />
     <PackageReference Include="Netcd.Extensions.Configuration" Version="$version" />
-    <PackageReference Include="Microsoft.Extensions.Hosting" Version="11.0.1" Condition="'\$(AppFramework)' == 'net11.0'" />
-    <PackageReference Include="Microsoft.Extensions.Hosting" Version="10.0.12" Condition="'\$(AppFramework)' == 'net10.0'" />
-    <PackageReference Include="Microsoft.Extensions.Hosting" Version="8.0.1" Condition="'\$(AppFramework)' == 'net8.0'" />
+    <PackageReference Include="Microsoft.Extensions.Hosting" Version="11.0.1" />
     <!-- Analyze all of each library, not only what the program calls. -->
     <TrimmerRootAssembly Include="Netcd.Client;Netcd.Client.V3;Netcd.Extensions.Client;Netcd.Extensions.Configuration" />
   </ItemGroup>
@@ -66,15 +63,12 @@ url=https://127.0.0.1:21581
     --client-cert-auth --trusted-ca-file "$work/cert.pem" --log-level error &
 member=$!
 
-check() { # framework, property that selects the kind of program, expected output, [client URL]
+check() { # property that selects the kind of program, expected output, [client URL]
     rm -rf "$work/out" "$work/app/obj" "$work/app/bin"
-    dotnet publish "$work/app" --use-current-runtime --self-contained --output "$work/out" --verbosity quiet \
-        "-p:AppFramework=$1" "-p:$2=true"
-    "$work/out/app" "${4:-$url}" "$work/cert.pem" "$work/cert.pem" "$work/key.pem" | grep "$3"
+    dotnet publish "$work/app" --use-current-runtime --self-contained --output "$work/out" --verbosity quiet "-p:$1=true"
+    "$work/out/app" "${3:-$url}" "$work/cert.pem" "$work/cert.pem" "$work/key.pem" | grep "$2"
 }
 
-check net8.0 PublishTrimmed '^ok: .NET 8\..*, JIT$'
-check net8.0 PublishAot '^ok: .NET 8\..*, native$'
-check net10.0 PublishTrimmed '^ok: .NET 10\..*, JIT$'
-check net11.0 PublishAot '^ok: .NET 11\..*, native$'
-check net11.0 Embedded '^ok: .NET 11\..*, JIT$' https://127.0.0.1:21583
+check PublishTrimmed '^ok: .*, JIT$'
+check PublishAot '^ok: .*, native$'
+check Embedded '^ok: .*, JIT$' https://127.0.0.1:21583

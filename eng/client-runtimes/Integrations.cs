@@ -21,7 +21,7 @@ internal static class Integrations
             Args =
             [
                 $"--ConnectionStrings:store={connectionString}", "--Netcd:store:RequestTimeout=00:01:00",
-                "--Netcd:store:ConnectTimeout=", "--Netcd:store:InsecureSkipTlsVerify=", // The binder of .NET 8 refuses an empty value.
+                "--Netcd:store:ConnectTimeout=", "--Netcd:store:InsecureSkipTlsVerify=", // An empty value counts as not given.
             ],
         });
         builder.AddNetcdV3Client("store");

@@ -100,9 +100,7 @@ public static class NetcdV3ClientServices
         try
         {
             var settings = new NetcdV3ClientSettings { ConnectionString = builder.Configuration.GetConnectionString(name) };
-#pragma warning disable IL2026, IL3050 // Generated code replaces this call, but the generator of .NET 8 does not silence the warnings.
-            new GivenSettings(section).Bind(settings, static binder => binder.ErrorOnUnknownConfiguration = true);
-#pragma warning restore IL2026, IL3050
+            section.Bind(settings, static binder => binder.ErrorOnUnknownConfiguration = true);
 
             // The binder skips a single value for a list, but an environment variable is easier to set that way.
             var endpoints = section.GetSection(nameof(settings.Endpoints));

@@ -14,12 +14,8 @@ internal static class V3Instruments
         "netcd.client.v3.request.duration",
         "s",
         "Duration of a request, with all its attempts.",
-#if NET9_0_OR_GREATER
         tags: null,
         new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.0005, 0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10] });
-#else
-        tags: []); // In .NET 8, an instrument cannot recommend its buckets.
-#endif
 
     public static Counter<long> EndpointFailures { get; } = Meter.CreateCounter<long>(
         "netcd.client.v3.endpoint.failures", "{attempt}", "Attempts that found an endpoint unavailable or timed out.");

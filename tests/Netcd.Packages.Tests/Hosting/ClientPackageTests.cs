@@ -22,7 +22,7 @@ public sealed class ClientPackageTests
         using var lockFile = JsonDocument.Parse(File.ReadAllText(path));
         var frameworks = lockFile.RootElement.GetProperty("dependencies").EnumerateObject().ToArray();
 
-        Assert.Equal(["net10.0", "net11.0", "net8.0"], frameworks.Select(framework => framework.Name));
+        Assert.Equal(["net11.0"], frameworks.Select(framework => framework.Name));
         Assert.All(
             frameworks.SelectMany(framework => framework.Value.EnumerateObject()).Select(package => package.Name).Except(buildOnly),
             name => Assert.Contains(allowed, prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)));

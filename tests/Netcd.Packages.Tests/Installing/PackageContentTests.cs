@@ -33,18 +33,13 @@ public sealed class PackageContentTests
     [InlineData("Netcd.Client.V3")]
     [InlineData("Netcd.Extensions.Client")]
     [InlineData("Netcd.Extensions.Configuration")]
-    public void A_client_package_depends_on_the_Microsoft_Extensions_of_each_framework(string id)
+    public void A_client_package_is_built_for_NET_11_alone(string id)
     {
         using var package = BuiltPackages.Open(id, "nupkg");
 
-        var versions =
-            from framework in BuiltPackages.ManifestOf(package).Single(element => element.Name.LocalName == "dependencies").Elements()
-            from dependency in framework.Elements()
-            where dependency.Attribute("id")!.Value.StartsWith("Microsoft.Extensions.", StringComparison.Ordinal)
-            select $"{framework.Attribute("targetFramework")!.Value}: {Version.Parse(dependency.Attribute("version")!.Value).ToString(2)}";
+        var frameworks = BuiltPackages.ManifestOf(package).Single(element => element.Name.LocalName == "dependencies").Elements();
 
-        // .NET 11 itself contains the abstractions, which are all that the v3 client needs.
-        Assert.Equal(["net10.0: 10.0", "net8.0: 8.0"], versions.Distinct().Except(["net11.0: 11.0"]).Order(StringComparer.Ordinal));
+        Assert.Equal("net11.0", Assert.Single(frameworks).Attribute("targetFramework")!.Value);
     }
 
     private static IEnumerable<string> NamesIn(ZipArchive package, string extension) => package.Entries

@@ -9,8 +9,6 @@ namespace Netcd.Packages.Tests.Installing;
 [Trait("Tier", "Release")]
 public sealed class PackageSampleTests
 {
-    private const string Hosting = "#:package Microsoft.Extensions.Hosting@";
-
     [Fact]
     public Task The_lock_sample_runs() => RunInClusterAsync("lock.cs", "The balance is 200.\n");
 
@@ -37,24 +35,17 @@ public sealed class PackageSampleTests
     public Task The_test_cluster_sample_runs() => RunAsync(
         "three-members.cs", "The colour is blue, without the first leader.\nThe colour is green, with all three.\n");
 
-    /// <summary>The machine need not have .NET 8, so the program rolls forward to the runtime that it finds.</summary>
     [Fact]
-    public async Task The_leader_election_sample_builds_for_NET_8_and_runs_without_the_server_or_ASP_NET_Core()
+    public async Task The_leader_election_sample_runs_without_the_server_or_ASP_NET_Core()
     {
         await using var cluster = await NetcdTestCluster.StartAsync();
         using var program = new StandaloneSample("leader-election.cs");
-        var source = program.Child("leader-election.cs");
-        await File.WriteAllLinesAsync(source, (await File.ReadAllLinesAsync(source)).Select(static line =>
-            line.StartsWith(Hosting, StringComparison.Ordinal) ? $"{Hosting}8.0.1" : line)); // Version 11 does not support .NET 8.
-        await program.DotnetAsync(
-            "build", "leader-election.cs", "--output", "out", "-p:TargetFramework=net8.0", "-p:PublishAot=false", "-p:UseAppHost=false",
-            "-p:DisableTransitiveFrameworkReferenceDownloads=true");
+        await program.DotnetAsync("build", "leader-election.cs", "--output", "out", "-p:PublishAot=false", "-p:UseAppHost=false");
 
-        var output = await program.DotnetAsync("--roll-forward", "Major", "out/leader-election.dll", cluster.ConnectionString);
+        var output = await program.DotnetAsync("out/leader-election.dll", cluster.ConnectionString);
 
         var frameworks = await File.ReadAllTextAsync(program.Child("out/leader-election.runtimeconfig.json"));
         Assert.Contains("Report 3 of leader ", output, StringComparison.Ordinal);
-        Assert.Contains("net8.0", frameworks, StringComparison.Ordinal);
         Assert.DoesNotContain("AspNetCore", frameworks, StringComparison.Ordinal);
         Assert.Equal(
             ["Netcd.Client", "Netcd.Client.V3", "Netcd.Extensions.Client"],

@@ -45,12 +45,10 @@ internal static class CertificateSignature
             return issuer.GetKeyAlgorithm() == Ed25519 && ed25519 is not null && ed25519(issuer.GetPublicKey(), data.ToArray(), signature);
         }
 
-#if NET10_0_OR_GREATER
         if (IsMLDsa(algorithm))
         {
             return issuer.GetKeyAlgorithm() == algorithm && VerifyMLDsa(algorithm, issuer.GetPublicKey(), data.Span, signature);
         }
-#endif
 
         if (HashOf(hashOid) is not { } hash)
         {
@@ -74,7 +72,6 @@ internal static class CertificateSignature
         }
     }
 
-#if NET10_0_OR_GREATER
     private static bool VerifyMLDsa(string oid, byte[] publicKey, ReadOnlySpan<byte> data, byte[] signature)
     {
         var algorithm = oid == MLDsa44 ? MLDsaAlgorithm.MLDsa44 : oid == MLDsa65 ? MLDsaAlgorithm.MLDsa65 : MLDsaAlgorithm.MLDsa87;
@@ -86,7 +83,6 @@ internal static class CertificateSignature
         using var key = MLDsa.ImportMLDsaPublicKey(algorithm, publicKey);
         return key.VerifyData(data, signature);
     }
-#endif
 
     private static HashAlgorithmName? HashOf(string oid) => oid switch
     {

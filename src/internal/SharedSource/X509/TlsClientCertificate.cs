@@ -59,11 +59,7 @@ internal sealed class TlsClientCertificate : IDisposable
         var pkcs12 = certificate.Export(X509ContentType.Pkcs12);
         try
         {
-#if NET9_0_OR_GREATER
             return X509CertificateLoader.LoadPkcs12(pkcs12, password: null);
-#else
-            return new X509Certificate2(pkcs12);
-#endif
         }
         finally
         {

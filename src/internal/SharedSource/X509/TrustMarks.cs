@@ -34,11 +34,7 @@ internal static class TrustMarks
     public static X509Certificate2 LoadCertificate(byte[] block)
     {
         var encoded = new AsnReader(block, AsnEncodingRules.BER).ReadEncodedValue().Span;
-#if NET9_0_OR_GREATER
         return X509CertificateLoader.LoadCertificate(encoded);
-#else
-        return new X509Certificate2(encoded);
-#endif
     }
 
     /// <summary>Returns the blocks that may have marks.</summary>

@@ -8,12 +8,8 @@ using Netcd.Rejoining;
 namespace Netcd.Configuration;
 
 /// <summary>The action requested by the process's arguments and environment.</summary>
-internal abstract record CommandLine
+internal closed record CommandLine
 {
-    private CommandLine()
-    {
-    }
-
     /// <summary>Print the help text and exit with code 0.</summary>
     public sealed record ShowHelp : CommandLine;
 

@@ -5,12 +5,8 @@ using Netcd.Platform.Tls;
 namespace Netcd.Tls;
 
 /// <summary>What a reload replaces or keeps as a whole.</summary>
-internal abstract record TlsPart
+internal closed record TlsPart
 {
-    private TlsPart()
-    {
-    }
-
     public IEnumerable<X509Certificate2> Certificates => this switch
     {
         Pair pair => [pair.Keys.Certificate, .. pair.Keys.Intermediates],

@@ -6,12 +6,8 @@ using Netcd.Mvcc.Records;
 namespace Netcd.Mvcc;
 
 /// <summary>The result of a v3 request.</summary>
-public abstract record V3Result
+public closed record V3Result
 {
-    private V3Result()
-    {
-    }
-
     /// <summary>The result of a range request.</summary>
     /// <param name="Revision">The newest revision visible to the request, even if it asked for an older one.</param>
     /// <param name="Keys">The keys in the requested order.</param>

@@ -3,12 +3,8 @@ using Netcd.Store.V2.Events;
 namespace Netcd.Store.V2;
 
 /// <summary>The result of a v2 write.</summary>
-public abstract record V2WriteResult
+public closed record V2WriteResult
 {
-    private V2WriteResult()
-    {
-    }
-
     /// <summary>The write succeeded. <paramref name="Event"/> describes the change.</summary>
     public sealed record Done(StoreEvent Event) : V2WriteResult;
 

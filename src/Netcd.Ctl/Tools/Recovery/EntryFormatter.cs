@@ -43,6 +43,6 @@ internal static class EntryFormatter
         ClusterCommand.SetAttributes set => $"{set.Member} {Encoding.UTF8.GetString(set.Json)}",
         ClusterCommand.SetDowngrade { Job: { IsEnabled: true } job } => $"to {GoQuote.Quote(Encoding.UTF8.GetBytes(job.TargetVersion))}",
         ClusterCommand.SetDowngrade => "ended",
-        _ => "",
+        null => "",
     };
 }

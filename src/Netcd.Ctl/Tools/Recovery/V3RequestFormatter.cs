@@ -30,7 +30,8 @@ internal static class V3RequestFormatter
         V3Command.AlarmCommand alarm => $"Alarm {NameOf(alarm.Action)} {NameOf(alarm.Alarm.Kind)} member={alarm.Alarm.Member:x}",
         V3Command.Malformed malformed => $"{malformed.Field}, malformed and skipped: {malformed.Reason}",
         V3Command.AuthChange auth => V3AuthFormatter.Format(auth.Change),
-        var other => V3AuthFormatter.Format(entry, other as V3Command.Login),
+        V3Command.Login login => V3AuthFormatter.Format(entry, login),
+        null => V3AuthFormatter.Format(entry, login: null),
     };
 
     private static string Format(MvccRequest request) => request switch
@@ -43,7 +44,6 @@ internal static class V3RequestFormatter
         TxnRequest txn => "Txn" + ListOf(" if ", txn.Compares.Select(Format)) + ListOf(" then ", txn.Success.Select(Format))
             + ListOf(" else ", txn.Failure.Select(Format)),
         EmptyRequest => "nothing",
-        _ => throw new ArgumentException($"{request.GetType().Name} has no description.", nameof(request)),
     };
 
     private static string ListOf(string start, IEnumerable<string> parts) =>

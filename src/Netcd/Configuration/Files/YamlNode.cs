@@ -1,7 +1,7 @@
 namespace Netcd.Configuration.Files;
 
 /// <summary>A value in a YAML document.</summary>
-internal abstract record YamlNode
+internal closed record YamlNode
 {
     /// <summary>A scalar value.</summary>
     /// <param name="Text">The text without quotes.</param>

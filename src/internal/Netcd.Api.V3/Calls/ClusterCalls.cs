@@ -82,7 +82,6 @@ internal sealed class ClusterCalls(Member member, ResponseHeaders headers, RaftR
     {
         MembershipResult.Done done => done.Member,
         MembershipResult.Failed failed => throw RefusalReason.ErrorOf(failed),
-        _ => throw new System.Diagnostics.UnreachableException($"A change of the membership ended as {result}."),
     };
 
     /// <summary>Creates a header without a revision, as etcd does.</summary>

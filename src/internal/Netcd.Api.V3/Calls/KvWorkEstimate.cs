@@ -23,7 +23,7 @@ internal static class KvWorkEstimate
     {
         TxnRequest txn => CostNs(store, txn),
         RangeRequest range => CostNs(store, range),
-        _ => 0,
+        PutRequest or DeleteRangeRequest or EmptyRequest => 0,
     };
 
     private static long CostNs(MvccReader store, TxnRequest txn) =>

@@ -99,6 +99,7 @@ internal sealed class RaftRequests(Member member, CallAuthorizer authorizer, V3O
         ProposalResult.V3Applied applied => applied.Result,
         ProposalResult.Failed failed => throw RpcErrors.Of(failed),
         ProposalResult.Malformed malformed => throw RpcErrors.Malformed(malformed.Reason),
-        _ => throw new UnreachableException($"A v3 request ended as {proposal}."),
+        ProposalResult.V2Applied or ProposalResult.Completed or ProposalResult.ConfChangeApplied =>
+            throw new UnreachableException($"A v3 request ended as {proposal}."),
     };
 }

@@ -73,7 +73,7 @@ public readonly struct V3Authorizer(V3AuthState auth, LeaseTable leases, V3Ident
             ?? (put.WithPrevious ? CheckRead(KeyRange.Of(put.Key)) : null),
         DeleteRangeRequest delete => CheckKeys(delete.Keys, isWrite: true) ?? (delete.WithPrevious ? CheckRead(delete.Keys) : null),
         TxnRequest txn => CheckTxn(txn, checkedLeases),
-        _ => null,
+        EmptyRequest => null,
     };
 
     private V3Error? CheckTxn(TxnRequest txn, HashSet<long>? checkedLeases)

@@ -56,39 +56,42 @@ public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin,
             return new V3Result.Rejected(denial);
         }
 
-        switch (command)
+        return command switch
         {
-            case V3Command.Keys keys:
-                return store.Apply(keys.Request, hasWaiter, rules);
-            case V3Command.Compaction compaction:
-                return store.Compact(compaction.Revision);
-            case V3Command.Grant grant:
-                return store.Grant(grant.Lease, Math.Max(grant.TtlSeconds, leaseTtlSecondsMin));
-            case V3Command.Revocation revocation:
-                return store.Revoke(revocation.Lease);
-            case V3Command.Checkpoint checkpoint:
-                foreach (var (lease, remainingTtlSeconds) in checkpoint.Leases)
-                {
-                    store.Checkpoint(lease, remainingTtlSeconds);
-                }
+            V3Command.Keys keys => store.Apply(keys.Request, hasWaiter, rules),
+            V3Command.Compaction compaction => store.Compact(compaction.Revision),
+            V3Command.Grant grant => store.Grant(grant.Lease, Math.Max(grant.TtlSeconds, leaseTtlSecondsMin)),
+            V3Command.Revocation revocation => store.Revoke(revocation.Lease),
+            V3Command.Checkpoint checkpoint => Checkpoint(checkpoint),
+            V3Command.AlarmCommand alarm => new V3Result.Alarms(ChangeAlarm(alarm)),
+            V3Command.AuthChange auth => ChangeAuth(auth.Change, rules),
+            V3Command.Login { Token: { } token } login => LogIn(login, token),
+            V3Command.Login or V3Command.Malformed => new V3Result.Done(store.CurrentRevision),
+        };
+    }
 
-                return new V3Result.Done(store.CurrentRevision);
-            case V3Command.AlarmCommand { Action: AlarmAction.Get, Alarm: var alarm }:
-                return new V3Result.Alarms(store.Alarms.List(alarm.Kind));
-            case V3Command.AlarmCommand { Action: AlarmAction.Activate, Alarm: var alarm, Shortage: var shortage }:
-                return new V3Result.Alarms(store.ActivateAlarm(alarm, shortage) ? [alarm] : []);
-            case V3Command.AlarmCommand { Action: AlarmAction.Deactivate, Alarm: var alarm }:
-                return new V3Result.Alarms(store.DeactivateAlarm(alarm) ? [alarm] : []);
-            case V3Command.AuthChange auth:
-                return ChangeAuth(auth.Change, rules);
-            case V3Command.Login { Token: { } token } login:
-                store.AddToken(BindToPassword(token, login.Caller.AuthRevision));
-                return new V3Result.LoggedIn(login.Index);
-            case V3Command.Login or V3Command.Malformed:
-                return new V3Result.Done(store.CurrentRevision);
-            default:
-                return new V3Result.Alarms([]); // etcd also ignores an unknown action.
+    private V3Result.Done Checkpoint(V3Command.Checkpoint checkpoint)
+    {
+        foreach (var (lease, remainingTtlSeconds) in checkpoint.Leases)
+        {
+            store.Checkpoint(lease, remainingTtlSeconds);
         }
+
+        return new V3Result.Done(store.CurrentRevision);
+    }
+
+    private IReadOnlyList<Alarm> ChangeAlarm(V3Command.AlarmCommand command) => command.Action switch
+    {
+        AlarmAction.Get => store.Alarms.List(command.Alarm.Kind),
+        AlarmAction.Activate => store.ActivateAlarm(command.Alarm, command.Shortage) ? [command.Alarm] : [],
+        AlarmAction.Deactivate => store.DeactivateAlarm(command.Alarm) ? [command.Alarm] : [],
+        _ => [], // etcd also ignores an unknown action.
+    };
+
+    private V3Result.LoggedIn LogIn(V3Command.Login login, TokenRecord token)
+    {
+        store.AddToken(BindToPassword(token, login.Caller.AuthRevision));
+        return new V3Result.LoggedIn(login.Index);
     }
 
     /// <summary>The checks that etcd makes when it applies an entry. All others precede the proposal.</summary>
@@ -100,7 +103,8 @@ public sealed class MvccCommandApplier(MvccStore store, long leaseTtlSecondsMin,
             V3Command.Keys keys => authorizer.Check(keys.Request),
             V3Command.Revocation revocation => authorizer.CheckLease(revocation.Lease, isWrite: true),
             V3Command.AuthChange => authorizer.CheckRoot(),
-            _ => null,
+            V3Command.Compaction or V3Command.Grant or V3Command.Checkpoint or V3Command.AlarmCommand or V3Command.Login
+                or V3Command.Malformed => null,
         };
     }
 

@@ -7,12 +7,8 @@ using Netcd.Wire;
 namespace Netcd.Mvcc.Commands;
 
 /// <summary>A v3 command in a Raft log entry.</summary>
-public abstract record V3Command
+public closed record V3Command
 {
-    private V3Command()
-    {
-    }
-
     /// <summary>Lets the proposing member find the request's waiter.</summary>
     public ulong RequestId { get; init; }
 

@@ -42,7 +42,7 @@ public static class V3CommandCodec
         PutRequest => EntryKind.Put,
         DeleteRangeRequest => EntryKind.DeleteRange,
         TxnRequest => EntryKind.Txn,
-        _ => throw new ArgumentException("An empty operation is no entry.", nameof(request)),
+        EmptyRequest => throw new ArgumentException("An empty operation is no entry.", nameof(request)),
     };
 
     /// <summary>Encodes an entry that revokes a lease.</summary>

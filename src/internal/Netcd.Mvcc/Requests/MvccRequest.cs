@@ -3,12 +3,7 @@ using System.Collections.Immutable;
 namespace Netcd.Mvcc.Requests;
 
 /// <summary>A v3 key-value request, alone or within a transaction.</summary>
-public abstract record MvccRequest
-{
-    private protected MvccRequest()
-    {
-    }
-}
+public closed record MvccRequest;
 
 /// <summary>An operation of a transaction with no request set. It is rejected before it is proposed.</summary>
 public sealed record EmptyRequest : MvccRequest

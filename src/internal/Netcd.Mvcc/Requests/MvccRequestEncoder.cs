@@ -25,36 +25,42 @@ internal ref struct MvccRequestEncoder
     }
 
     /// <returns>The request's field in a <c>RequestOp</c>.</returns>
-    private int Request(MvccRequest request)
+    private int Request(MvccRequest request) => request switch
     {
-        switch (request)
-        {
-            case RangeRequest range:
-                Range(range);
-                return 1;
-            case PutRequest put:
-                Bool(field: 6, put.IgnoreLease);
-                Bool(field: 5, put.IgnoreValue);
-                Bool(field: 4, put.WithPrevious);
-                Number(field: 3, put.Lease);
-                Bytes(field: 2, put.Value.Span);
-                Bytes(field: 1, put.Key.Span);
-                return 2;
-            case DeleteRangeRequest delete:
-                Bool(field: 3, delete.WithPrevious);
-                Keys(delete.Keys);
-                return 3;
-            case TxnRequest txn:
-                Operations(field: 3, txn.Failure);
-                Operations(field: 2, txn.Success);
-                Compares(txn.Compares);
-                return 4;
-            default:
-                throw new UnreachableException($"{request.GetType().Name} has no encoding.");
-        }
+        RangeRequest range => Range(range),
+        PutRequest put => Put(put),
+        DeleteRangeRequest delete => Delete(delete),
+        TxnRequest txn => Txn(txn),
+        EmptyRequest => throw new UnreachableException("An empty operation has no encoding."),
+    };
+
+    private int Put(PutRequest put)
+    {
+        Bool(field: 6, put.IgnoreLease);
+        Bool(field: 5, put.IgnoreValue);
+        Bool(field: 4, put.WithPrevious);
+        Number(field: 3, put.Lease);
+        Bytes(field: 2, put.Value.Span);
+        Bytes(field: 1, put.Key.Span);
+        return 2;
     }
 
-    private void Range(RangeRequest range)
+    private int Delete(DeleteRangeRequest delete)
+    {
+        Bool(field: 3, delete.WithPrevious);
+        Keys(delete.Keys);
+        return 3;
+    }
+
+    private int Txn(TxnRequest txn)
+    {
+        Operations(field: 3, txn.Failure);
+        Operations(field: 2, txn.Success);
+        Compares(txn.Compares);
+        return 4;
+    }
+
+    private int Range(RangeRequest range)
     {
         Number(field: 13, range.CreateRevisionMax);
         Number(field: 12, range.CreateRevisionMin);
@@ -68,6 +74,7 @@ internal ref struct MvccRequestEncoder
         Number(field: 4, range.Revision);
         Number(field: 3, range.Limit);
         Keys(range.Keys);
+        return 1;
     }
 
     private void Operations(int field, ImmutableArray<MvccRequest> operations)

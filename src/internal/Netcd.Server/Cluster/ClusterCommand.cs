@@ -3,12 +3,8 @@ using Netcd.Raft;
 namespace Netcd.Server.Cluster;
 
 /// <summary>A change of the cluster's state other than of its membership. Immutable.</summary>
-public abstract record ClusterCommand
+public closed record ClusterCommand
 {
-    private ClusterCommand()
-    {
-    }
-
     /// <summary>Sets the cluster version, such as <c>3.6.0</c>.</summary>
     public sealed record SetVersion(string Version) : ClusterCommand;
 

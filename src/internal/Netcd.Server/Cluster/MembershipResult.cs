@@ -1,12 +1,8 @@
 namespace Netcd.Server.Cluster;
 
 /// <summary>The result of a membership change.</summary>
-public abstract record MembershipResult
+public closed record MembershipResult
 {
-    private MembershipResult()
-    {
-    }
-
     /// <summary>The change was applied. Holds the member as it is now, or as it was before its removal.</summary>
     public sealed record Done(MemberRecord Member) : MembershipResult;
 

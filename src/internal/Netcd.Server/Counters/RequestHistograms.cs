@@ -56,6 +56,6 @@ public sealed class RequestHistograms
         V3Command.AlarmCommand => EntryKind.Alarm,
         V3Command.AuthChange auth => auth.Change.Kind,
         V3Command.Login => EntryKind.Authenticate,
-        _ => EntryKind.None,
+        V3Command.Malformed => EntryKind.None,
     };
 }

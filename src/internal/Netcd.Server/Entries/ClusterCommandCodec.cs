@@ -25,7 +25,7 @@ public static class ClusterCommandCodec
             new V2Command { Method = V2Method.Put, Path = ClusterKeys.Version, Value = Encoding.UTF8.GetBytes(set.Version) },
         ClusterCommand.SetAttributes set =>
             new V2Command { Method = V2Method.Put, Path = ClusterKeys.Attributes(set.Member), Value = set.Json },
-        _ => throw new ArgumentOutOfRangeException(nameof(command), command, "A downgrade has no v2 form."),
+        ClusterCommand.SetDowngrade => throw new ArgumentOutOfRangeException(nameof(command), command, "A downgrade has no v2 form."),
     };
 
     /// <summary>Decodes an entry of either form. Returns null if it has another command.</summary>
@@ -50,24 +50,36 @@ public static class ClusterCommandCodec
         _ => ClusterKeys.TryParseAttributes(v2.Path, out var member) ? new ClusterCommand.SetAttributes(member, v2.Value) : null,
     };
 
-    private static EntryKind WriteBody(ClusterCommand command, ProtoWriter writer)
+    private static EntryKind WriteBody(ClusterCommand command, ProtoWriter writer) => command switch
     {
-        switch (command)
+        ClusterCommand.SetVersion set => WriteVersion(set, writer),
+        ClusterCommand.SetAttributes set => WriteAttributes(set, writer),
+        ClusterCommand.SetDowngrade set => WriteDowngrade(set.Job, writer),
+    };
+
+    private static EntryKind WriteVersion(ClusterCommand.SetVersion set, ProtoWriter writer)
+    {
+        writer.Bytes(1, Encoding.UTF8.GetBytes(set.Version));
+        return EntryKind.ClusterVersionSet;
+    }
+
+    private static EntryKind WriteAttributes(ClusterCommand.SetAttributes set, ProtoWriter writer)
+    {
+        writer.Varint(1, set.Member.Value);
+        writer.Bytes(2, EncodeAttributes(MemberJson.Read(set.Json, new MemberRecord { Id = set.Member })));
+        return EntryKind.ClusterMemberAttrSet;
+    }
+
+    /// <summary>The end of a downgrade has no field.</summary>
+    private static EntryKind WriteDowngrade(DowngradeJob job, ProtoWriter writer)
+    {
+        if (job.IsEnabled)
         {
-            case ClusterCommand.SetVersion set:
-                writer.Bytes(1, Encoding.UTF8.GetBytes(set.Version));
-                return EntryKind.ClusterVersionSet;
-            case ClusterCommand.SetAttributes set:
-                writer.Varint(1, set.Member.Value);
-                writer.Bytes(2, EncodeAttributes(MemberJson.Read(set.Json, new MemberRecord { Id = set.Member })));
-                return EntryKind.ClusterMemberAttrSet;
-            case ClusterCommand.SetDowngrade { Job.IsEnabled: true } set:
-                writer.Bool(1, value: true);
-                writer.Bytes(2, Encoding.UTF8.GetBytes(set.Job.TargetVersion));
-                return EntryKind.DowngradeInfoSet;
-            default:
-                return EntryKind.DowngradeInfoSet; // The end of a downgrade has no field.
+            writer.Bool(1, value: true);
+            writer.Bytes(2, Encoding.UTF8.GetBytes(job.TargetVersion));
         }
+
+        return EntryKind.DowngradeInfoSet;
     }
 
     private static ReadOnlySpan<byte> EncodeAttributes(MemberRecord member)

@@ -41,7 +41,7 @@ public static class RequestText
             V3Command.AlarmCommand => "alarm:<>",
             V3Command.AuthChange auth => $"auth:<{auth.Change.Kind}>",
             V3Command.Login => "authenticate:<>",
-            _ => "",
+            V3Command.Malformed => "",
         };
 
     /// <summary>Writes an entry that has been applied, and so can be decoded.</summary>
@@ -61,7 +61,7 @@ public static class RequestText
         DeleteRangeRequest delete => Of(delete.Keys) + Switch("prev_kv", delete.WithPrevious),
         TxnRequest txn => $"compare:<{Join(txn.Compares, OfCompare, ref itemsLeft)}> "
             + $"success:<{Join(txn.Success, OfOperation, ref itemsLeft)}> failure:<{Join(txn.Failure, OfOperation, ref itemsLeft)}>",
-        _ => "",
+        EmptyRequest => "",
     };
 
     private static string OfOperation(MvccRequest request, ref int itemsLeft) =>
@@ -101,7 +101,7 @@ public static class RequestText
         RangeRequest => "range",
         PutRequest => "put",
         DeleteRangeRequest => "delete_range",
-        _ => "txn",
+        TxnRequest or EmptyRequest => "txn",
     };
 
     private static string NameOf(V2Method method) => method == V2Method.QuorumGet ? "QGET" : method.ToString().ToUpperInvariant();

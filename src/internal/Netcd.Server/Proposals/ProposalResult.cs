@@ -5,12 +5,8 @@ using Netcd.Store.V2;
 namespace Netcd.Server.Proposals;
 
 /// <summary>The result of a proposal.</summary>
-public abstract record ProposalResult
+public closed record ProposalResult
 {
-    private ProposalResult()
-    {
-    }
-
     /// <summary>A v2 command is committed, durable and applied. The store may still have rejected it.</summary>
     public sealed record V2Applied(V2WriteResult Result) : ProposalResult;
 

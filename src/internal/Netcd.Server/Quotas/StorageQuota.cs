@@ -262,7 +262,7 @@ public sealed class StorageQuota : IQuota<long>
     {
         PutRequest put => PutOverheadBytes + put.Key.Length + (put.IgnoreValue ? ValueLengthOf(put.Key) : put.Value.Length),
         TxnRequest txn => Math.Max(CostOf(txn.Success), CostOf(txn.Failure)),
-        _ => 0,
+        RangeRequest or DeleteRangeRequest or EmptyRequest => 0,
     };
 
     private long CostOf(ImmutableArray<MvccRequest> branch)

@@ -1,12 +1,8 @@
 namespace Netcd.Store.V2.Watching;
 
 /// <summary>The result of starting a v2 watch.</summary>
-public abstract record V2WatchResult
+public closed record V2WatchResult
 {
-    private V2WatchResult()
-    {
-    }
-
     /// <summary>The watch has started. The caller must dispose the watcher.</summary>
     public sealed record Watching(V2Watcher Watcher) : V2WatchResult;
 

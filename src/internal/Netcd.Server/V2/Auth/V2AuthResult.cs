@@ -4,12 +4,8 @@ namespace Netcd.Server.V2.Auth;
 
 /// <summary>The result of a change to users, roles or the auth switch.</summary>
 /// <typeparam name="T">The type of the resulting value.</typeparam>
-public abstract record V2AuthResult<T>
+public closed record V2AuthResult<T>
 {
-    private V2AuthResult()
-    {
-    }
-
     /// <param name="Value">The value after the change.</param>
     /// <param name="IsNew">Whether it was created.</param>
     public sealed record Done(T Value, bool IsNew) : V2AuthResult<T>;

@@ -29,7 +29,7 @@ for command in curl python3 gcc; do
 done
 # Debian's is too old for the linters and Azurite.
 [ "$(node --print 'parseInt(process.versions.node) >= 26' 2>/dev/null)" = true ] || fail "install Node.js 26 or later, from nodejs.org."
-# The tests tie each server's life to the test host's with setpriv.
+# Scripts and tests drop rights with setpriv, and tie a server's life to their own.
 [ -x /usr/bin/setpriv ] || missing="$missing util-linux"
 # One test gives each member a network namespace of its own.
 [ -x /usr/sbin/ip ] || missing="$missing iproute2"

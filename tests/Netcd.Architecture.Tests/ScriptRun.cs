@@ -7,15 +7,12 @@ internal sealed record ScriptRun(int ExitCode, string Output)
 {
     public static async Task<ScriptRun> OfAsync(string program, params string[] arguments)
     {
-        var start = new ProcessStartInfo(program, arguments)
+        var run = await Process.RunAndCaptureTextAsync(new ProcessStartInfo(program, arguments)
         {
             WorkingDirectory = Repository.Root,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-        };
-        using var script = Process.Start(start)!;
-        var streams = await Task.WhenAll(script.StandardError.ReadToEndAsync(), script.StandardOutput.ReadToEndAsync());
-        await script.WaitForExitAsync();
-        return new(script.ExitCode, string.Concat(streams));
+        });
+        return new(run.ExitStatus.ExitCode, run.StandardError + run.StandardOutput);
     }
 }

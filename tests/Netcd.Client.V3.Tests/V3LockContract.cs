@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Netcd.Client.V3.Concurrency;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Leases;
@@ -210,7 +211,7 @@ public abstract class V3LockContract(SharedV3Server server) : V3ClientOnServer(s
         var leader = (await Client.GetLeaderAsync(Name))!;
         await Poll.UntilAsync("etcdctl wins", () => go.Output.StartsWith($"{leader.Key}\n", StringComparison.Ordinal));
         Assert.Equal((value, false), (leader.Value.ToString(), last.IsCompleted));
-        go.Signal(UnixSignal.Terminate);
+        go.Signal(PosixSignal.SIGTERM);
 
         await using var held = await last;
         Assert.True(first.FencingToken < leader.FencingToken && leader.FencingToken < held.FencingToken);

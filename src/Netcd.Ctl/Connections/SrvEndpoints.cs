@@ -1,4 +1,4 @@
-using DnsClient;
+using System.Net;
 using Netcd.Ctl.CommandLine;
 using Netcd.Srv;
 
@@ -9,7 +9,7 @@ internal static class SrvEndpoints
 {
     private const string NameVariable = "ETCDCTL_DISCOVERY_SRV_NAME";
 
-    public static ILookupClient Resolver() => SrvLookup.CreateDnsClient();
+    public static DnsResolver Resolver() => new();
 
     /// <summary>Returns the discovery domain; empty if none is specified.</summary>
     public static string DomainOf(Invocation call) =>
@@ -19,22 +19,23 @@ internal static class SrvEndpoints
     /// Returns the HTTPS endpoints, then the HTTP ones, each ordered by priority and weight. Empty if no domain is specified.
     /// </summary>
     /// <exception cref="CommandException">The domain has no records, or only insecure ones that are not allowed.</exception>
-    public static Uri[] Find(Invocation call, Func<ILookupClient> resolver) => Find(
+    public static Uri[] Find(Invocation call, Func<DnsResolver> resolver) => Find(
         call,
         resolver,
         DomainOf(call),
         call.Variable(NameVariable),
         call.Global.Switch("insecure-discovery") || call.Variable("ETCDCTL_INSECURE_DISCOVERY").Length > 0);
 
-    /// <inheritdoc cref="Find(Invocation, Func{ILookupClient})"/>
-    public static Uri[] Find(Invocation call, Func<ILookupClient> resolver, string domain, string serviceName, bool acceptsHttp)
+    /// <inheritdoc cref="Find(Invocation, Func{DnsResolver})"/>
+    public static Uri[] Find(Invocation call, Func<DnsResolver> resolver, string domain, string serviceName, bool acceptsHttp)
     {
         if (domain.Length == 0)
         {
             return [];
         }
 
-        var lookup = new SrvLookup(resolver(), domain, serviceName);
+        using var dns = resolver();
+        var lookup = new SrvLookup(dns, domain, serviceName);
         var problems = new List<string>();
         var secure = Query(lookup, isSecure: true, problems);
         var insecure = Query(lookup, isSecure: false, problems);

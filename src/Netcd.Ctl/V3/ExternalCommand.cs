@@ -21,7 +21,8 @@ internal static class ExternalCommand
             return (V3Exit.Failure, $"exec: {GoStrings.Quote(words[0])}: executable file not found in $PATH");
         }
 
-        var start = new ProcessStartInfo(file, words.Skip(1)) { RedirectStandardInput = true };
+        using var input = File.OpenNullHandle();
+        var start = new ProcessStartInfo(file, words.Skip(1)) { StandardInputHandle = input };
         foreach (var (name, value) in variables)
         {
             start.Environment[name] = value;
@@ -30,7 +31,6 @@ internal static class ExternalCommand
         try
         {
             using var process = Process.Start(start)!; // Null only with UseShellExecute.
-            process.StandardInput.Close();
             await process.WaitForExitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await ProcessTerminator.TerminateTreeAsync(process, [.. variables.Select(static pair => $"{pair.Key}={pair.Value}")]);
             return (process.ExitCode, process.ExitCode == 0 ? null : $"exit status {process.ExitCode}");

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Configuration;
 using Netcd.Server.Options;
-using Netcd.Srv;
 
 namespace Netcd.Discovery;
 
@@ -59,5 +58,5 @@ internal sealed class ClusterDiscovery(DiscoverySettings settings, ILogger logge
     }
 
     private SrvDiscovery CreateSrvDiscovery() =>
-        new(new SrvResolver(SrvLookup.CreateDnsClient(), settings.Domain, settings.ServiceName, logger));
+        new(new SrvResolver(new(), settings.Domain, settings.ServiceName, logger));
 }

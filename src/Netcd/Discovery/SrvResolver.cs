@@ -1,4 +1,4 @@
-using DnsClient;
+using System.Net;
 using Microsoft.Extensions.Logging;
 using Netcd.Host.Ports;
 using Netcd.Srv;
@@ -6,11 +6,11 @@ using Netcd.Srv;
 namespace Netcd.Discovery;
 
 /// <summary>Turns the SRV records of a domain into URLs, and logs them.</summary>
-/// <param name="dns">The DNS client.</param>
+/// <param name="dns">The resolver.</param>
 /// <param name="domain">The domain to query.</param>
 /// <param name="name">The service name suffix that distinguishes clusters in one domain; empty for none.</param>
 /// <param name="logger">Logs the records found.</param>
-internal sealed class SrvResolver(IDnsQuery dns, string domain, string name, ILogger logger)
+internal sealed class SrvResolver(DnsResolver dns, string domain, string name, ILogger logger)
 {
     private readonly SrvLookup _lookup = new(dns, domain, name);
     private readonly string _domain = domain;

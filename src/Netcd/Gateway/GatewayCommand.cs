@@ -11,7 +11,6 @@ using Netcd.Logging;
 using Netcd.Platform;
 using Netcd.Server.Logging;
 using Netcd.Server.Memory;
-using Netcd.Srv;
 using Netcd.Tls;
 
 namespace Netcd.Gateway;
@@ -98,7 +97,7 @@ internal static class GatewayCommand
         var trustedCas = flags.Get(GatewayFlags.TrustedCaFile) is { Length: > 0 } file
             ? CertificateFile.ReadServerCas(GatewayFlags.TrustedCaFile.ToString(), file)
             : [];
-        var resolver = new SrvResolver(SrvLookup.CreateDnsClient(), domain, flags.Get(GatewayFlags.ServiceName), logger);
+        var resolver = new SrvResolver(new(), domain, flags.Get(GatewayFlags.ServiceName), logger);
         var found = await new GatewayDiscovery(resolver, domain, trustedCas, logger)
             .FindAsync(isInsecure: flags.Get(GatewayFlags.InsecureDiscovery));
         if (found.Length > 0)

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Azure;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
@@ -27,11 +26,10 @@ public sealed class AzureObjectStore : IObjectStore
 
     public bool TryCreate(string name, ReadOnlyMemory<byte> content) => Call("PUT", name, async () =>
     {
-        var bytes = MemoryMarshal.TryGetArray(content, out var array) ? array : content.ToArray();
         try
         {
             await _container.GetBlockBlobClient(_url.Prefix + name).UploadAsync(
-                new MemoryStream(bytes.Array ?? [], bytes.Offset, bytes.Count, writable: false),
+                new ReadOnlyMemoryStream(content),
                 new BlobUploadOptions { Conditions = new BlobRequestConditions { IfNoneMatch = ETag.All } });
             return true;
         }

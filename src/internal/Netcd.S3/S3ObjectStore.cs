@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Amazon.Runtime;
 using Amazon.S3;
@@ -88,12 +87,11 @@ public sealed class S3ObjectStore : IObjectStore
 
     private Task<PutObjectResponse> PutAsync(AmazonS3Client s3, string name, ReadOnlyMemory<byte> content, bool isConditional)
     {
-        var bytes = MemoryMarshal.TryGetArray(content, out var array) ? array : content.ToArray();
         return s3.PutObjectAsync(new PutObjectRequest
         {
             BucketName = _bucket,
             Key = _prefix + name,
-            InputStream = new MemoryStream(bytes.Array ?? [], bytes.Offset, bytes.Count, writable: false),
+            InputStream = new ReadOnlyMemoryStream(content),
             IfNoneMatch = isConditional ? "*" : null,
             MD5Digest = ChecksumOf(content.Span),
             ServerSideEncryptionMethod = _encryption,

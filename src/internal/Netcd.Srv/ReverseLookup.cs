@@ -1,24 +1,25 @@
 using System.Net;
 using System.Net.Sockets;
-using DnsClient;
 
 namespace Netcd.Srv;
 
 /// <summary>Lists all host names of an address, as Go's resolver does. The system's resolver returns only the first.</summary>
 public static class ReverseLookup
 {
+    private static readonly DnsResolver SystemResolver = new();
+
     private static readonly string HostsFile = OperatingSystem.IsWindows()
         ? Path.Combine(Environment.SystemDirectory, "drivers", "etc", "hosts")
         : "/etc/hosts";
 
     /// <summary>Returns the names in the hosts file, or else those of the PTR records. Blocks until a name server has responded.</summary>
     /// <exception cref="SocketException">None has, or it reports a failure.</exception>
-    public static string[] ListNames(IPAddress address) => ListNames(address, HostsFile, SrvLookup.CreateDnsClient);
+    public static string[] ListNames(IPAddress address) => ListNames(address, HostsFile, SystemResolver);
 
     /// <inheritdoc cref="ListNames(IPAddress)"/>
-    public static string[] ListNames(IPAddress address, string hostsFile, Func<IDnsQuery> createDnsClient)
+    public static string[] ListNames(IPAddress address, string hostsFile, DnsResolver dns)
     {
-        ArgumentNullException.ThrowIfNull(createDnsClient);
+        ArgumentNullException.ThrowIfNull(dns);
         try
         {
             if (ReadHostsFile(address, hostsFile) is [_, ..] listed)
@@ -26,12 +27,12 @@ public static class ReverseLookup
                 return listed;
             }
 
-            var response = createDnsClient().QueryReverse(address);
-            return response.Header.ResponseCode is DnsHeaderResponseCode.NoError or DnsHeaderResponseCode.NotExistentDomain
-                ? [.. response.Answers.PtrRecords().Select(static record => record.PtrDomainName.Value)]
-                : throw new SocketException((int)SocketError.TryAgain, response.ErrorMessage);
+            var response = dns.ResolvePtr(address);
+            return SrvLookup.FindRefusal(response.ResponseCode) is { } refusal
+                ? throw new IOException(refusal)
+                : [.. response.Records.Select(static record => record.Name)];
         }
-        catch (Exception failure) when (failure is DnsResponseException or IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (SrvLookup.IsFailure(failure) || failure is UnauthorizedAccessException)
         {
             throw new SocketException((int)SocketError.TryAgain, failure.Message);
         }

@@ -1,21 +1,14 @@
 using System.Net;
-using DnsClient;
+using System.Net.Sockets;
 
 namespace Netcd.Srv;
 
 /// <summary>Looks up a cluster in the DNS SRV records (RFC 2782) of a domain, under etcd's names.</summary>
-/// <param name="dns">The DNS client.</param>
+/// <param name="dns">The resolver.</param>
 /// <param name="domain">The domain to query.</param>
 /// <param name="clusterName">Distinguishes clusters in one domain; empty for none.</param>
-public sealed class SrvLookup(IDnsQuery dns, string domain, string clusterName)
+public sealed class SrvLookup(DnsResolver dns, string domain, string clusterName)
 {
-    /// <summary>
-    /// Creates a client for this machine's name servers. Without an explicit list, DnsClient may query public servers and leak the
-    /// domain.
-    /// </summary>
-    public static LookupClient CreateDnsClient() => new(new LookupClientOptions(
-        NameServer.ResolveNameServersNative() is { Count: > 0 } listed ? [.. listed] : [new NameServer(IPAddress.Loopback)]));
-
     /// <summary>Returns the name of a service's records, without the domain.</summary>
     /// <param name="service">"etcd-server" for peer URLs, "etcd-client" for client URLs.</param>
     /// <param name="isSecure">Whether they are the records for https.</param>
@@ -28,20 +21,28 @@ public sealed class SrvLookup(IDnsQuery dns, string domain, string clusterName)
         var name = $"{NameOf(service, isSecure)}.{domain}";
         try
         {
-            var response = await dns.QueryAsync(name, QueryType.SRV, cancellationToken: cancellationToken);
+            var response = await dns.ResolveSrvAsync(name, cancellationToken);
             (string, int)[] targets =
             [
-                .. response.Answers.SrvRecords().OrderBy(record => record.Priority).ThenByDescending(record => record.Weight)
-                    .Select(record => (record.Target.Value.TrimEnd('.'), (int)record.Port)),
+                .. response.Records.OrderBy(record => record.Priority).ThenByDescending(record => record.Weight)
+                    .Select(record => (record.Target.TrimEnd('.'), (int)record.Port)),
             ];
-            var problem = targets.Length > 0 ? null : response.HasError ? response.ErrorMessage : "no such record";
-            return new SrvResult(name, targets, problem, HasFailed: false);
+            var refusal = FindRefusal(response.ResponseCode);
+            return new SrvResult(name, targets, targets.Length > 0 ? null : refusal ?? "no such record", HasFailed: refusal is not null);
         }
-        catch (DnsResponseException failure)
+        catch (Exception failure) when (IsFailure(failure) || failure is ArgumentException) // The domain may be no valid name.
         {
             return new SrvResult(name, Targets: [], failure.Message, HasFailed: true);
         }
     }
+
+    /// <summary>Returns null if the name server has answered the question, be it that there is no such name.</summary>
+    internal static string? FindRefusal(DnsResponseCode code) =>
+        code is DnsResponseCode.NoError or DnsResponseCode.NxDomain ? null : $"the name server reports {code}";
+
+    /// <summary>Whether the resolver has got no usable response.</summary>
+    internal static bool IsFailure(Exception failure) =>
+        failure is SocketException or TimeoutException or IOException or InvalidDataException;
 }
 
 /// <summary>The outcome of one query.</summary>

@@ -1,4 +1,5 @@
 using System.Net.WebSockets;
+using System.Runtime.InteropServices;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -53,7 +54,7 @@ public sealed class LockClientTests : IAsyncLifetime, IDisposable
         await Locks.UnlockAsync(new UnlockRequest { Key = first.Key });
         await Poll.UntilAsync("etcdctl has the lock", () => etcdctl.Output.StartsWith("n/", StringComparison.Ordinal));
         Assert.False(last.IsCompleted);
-        etcdctl.Signal(UnixSignal.Terminate);
+        etcdctl.Signal(PosixSignal.SIGTERM);
 
         Assert.Equal(6, (await last).Header.Revision); // After three puts and two deletions.
     }
@@ -74,7 +75,7 @@ public sealed class LockClientTests : IAsyncLifetime, IDisposable
         Assert.Equal("etcdctl", await NextValueAsync());
         await Poll.UntilAsync("etcdctl leads", () => etcdctl.Output.Contains("etcdctl", StringComparison.Ordinal));
         Assert.False(last.ResponseAsync.IsCompleted);
-        etcdctl.Signal(UnixSignal.Terminate);
+        etcdctl.Signal(PosixSignal.SIGTERM);
 
         Assert.Equal("last", await NextValueAsync());
         Assert.Equal(2, (await last).Leader.Lease);

@@ -1,4 +1,3 @@
-using DnsClient;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
@@ -45,6 +44,7 @@ public sealed class SrvEndpointsTests : IDisposable
 
     [Theory]
     [InlineData("none.test", "dns lookup errors: lookup _etcd-client-ssl._tcp.none.test: ")]
+    [InlineData("two..dots", "dns lookup errors: lookup _etcd-client-ssl._tcp.two..dots: ")]
     [InlineData("open.test", "open.test has records for http only; --insecure-discovery accepts them.")]
     public void A_domain_without_endpoints_is_an_error(string domain, string message) =>
         Assert.StartsWith(message, Assert.Throws<CommandException>(() => Find(domain, flag: "", [])).Message, StringComparison.Ordinal);
@@ -61,7 +61,6 @@ public sealed class SrvEndpointsTests : IDisposable
         Assert.Null(FlagParser.Parse(["--discovery-srv", domain, .. flag.Length > 0 ? [flag] : Array.Empty<string>()], flags));
         using var console = new Terminal(new MemoryStream(), TextWriter.Null, _errors);
         var call = new Invocation(new ParsedFlags([]), flags, console, variables);
-        var dns = new LookupClient(new LookupClientOptions(_dns.EndPoint) { Timeout = TimeSpan.FromSeconds(30), UseCache = false });
-        return string.Join(' ', SrvEndpoints.Find(call, () => dns).Select(url => url.OriginalString));
+        return string.Join(' ', SrvEndpoints.Find(call, _dns.CreateResolver).Select(url => url.OriginalString));
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Client.Auth;
@@ -85,12 +86,12 @@ public sealed class MigrateTests(BothApisFixture members) : IClassFixture<BothAp
         Assert.Contains("1 change was made", second.Errors, StringComparison.Ordinal);
 
         // More events than the v2 history holds.
-        second.Signal(UnixSignal.Stop);
+        second.Signal(ChildProcess.Stop);
         await Parallel.ForAsync(0, 1100, async (number, stop) => await Keys.SetAsync($"/live/n/{number}", "x", stop));
-        second.Signal(UnixSignal.Continue);
+        second.Signal(PosixSignal.SIGCONT);
         await Poll.UntilAsync(
             "it has caught up", async () => (await target.RangeAsync("/live/n/")).Count == 1100 ? "" : null, () => second.Errors);
-        second.Signal(UnixSignal.Interrupt);
+        second.Signal(PosixSignal.SIGINT);
 
         Assert.True(await second.WaitForExitAsync() == 0, second.Errors);
         Assert.EndsWith("have the same 1102 keys.\n", second.Output, StringComparison.Ordinal);
@@ -132,7 +133,7 @@ public sealed class MigrateTests(BothApisFixture members) : IClassFixture<BothAp
         using var migration = await FollowAsync("migrate", "/late", "--data-dir", Source.Server.Options.DataDir);
 
         await Keys.SetAsync("/late/_new", "1");
-        migration.Signal(UnixSignal.Terminate);
+        migration.Signal(PosixSignal.SIGTERM);
 
         await migration.WaitForExitAsync();
         Assert.Contains("Not carried: the hidden key /late/_new", migration.Errors, StringComparison.Ordinal);
@@ -143,17 +144,17 @@ public sealed class MigrateTests(BothApisFixture members) : IClassFixture<BothAp
     {
         await Keys.SetAsync("/history/a", "");
         using var migration = await FollowAsync("migrate", "/history");
-        migration.Signal(UnixSignal.Stop);
+        migration.Signal(ChildProcess.Stop);
         for (var number = 1; number <= 20; number++)
         {
             await Keys.SetAsync("/history/_lock", "held");
             await Keys.SetAsync("/history/a", $"{number}");
         }
 
-        migration.Signal(UnixSignal.Continue);
+        migration.Signal(PosixSignal.SIGCONT);
         await Source.WaitForAsync("/history/", "a=20");
         await Keys.DeleteAsync("/history/_lock");
-        migration.Signal(UnixSignal.Terminate);
+        migration.Signal(PosixSignal.SIGTERM);
 
         Assert.Equal((0, "a=20"), (await migration.WaitForExitAsync(), await Source.ListAsync("/history/")));
         Assert.Contains("Not carried: the hidden key /history/_lock", migration.Errors, StringComparison.Ordinal);

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using System.Text.Json;
 using Netcd.TestKit.Processes;
@@ -73,7 +74,7 @@ public sealed class PatroniMigrationTests : IDisposable
                 await Poll.UntilAsync("it follows", () => migration.Errors.Contains("Following", StringComparison.Ordinal));
                 break;
             case ["kill", ..]:
-                _migration!.Signal(UnixSignal.Terminate);
+                _migration!.Signal(PosixSignal.SIGTERM);
                 Assert.True(await _migration.WaitForExitAsync() == 0, _migration.Errors);
                 Assert.StartsWith("Verified", _migration.Output, StringComparison.Ordinal);
                 break;

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Netcd.Client;
 using Netcd.Ctl.Tests.Differential;
@@ -68,7 +69,7 @@ public sealed class SubtreeCommandTests : IAsyncLifetime, IDisposable
         await Netcdctl.RunAtAsync(Url, "rm", "--recursive", "/app/deep");
         await SetAsync("/app/last", "z");
         await WaitForValueAsync(destination, "/twin/last", "z");
-        copy.Signal(UnixSignal.Interrupt);
+        copy.Signal(PosixSignal.SIGINT);
 
         Assert.Equal(0, await copy.WaitForExitAsync());
         Assert.EndsWith(
@@ -161,7 +162,7 @@ public sealed class SubtreeCommandTests : IAsyncLifetime, IDisposable
         await WaitForValueAsync(destination, "/app/name", "new");
         await SetAsync("/app/last", "z");
         await WaitForValueAsync(destination, "/app/last", "z");
-        copy.Signal(UnixSignal.Interrupt);
+        copy.Signal(PosixSignal.SIGINT);
 
         Assert.Equal(0, await copy.WaitForExitAsync());
         Assert.Null(await destination.Keys.FindValueAsync("/app/deep/er"));
@@ -248,7 +249,7 @@ public sealed class SubtreeCommandTests : IAsyncLifetime, IDisposable
             async () => (await client.Keys.GetAsync("/")).Node.Nodes.FirstOrDefault(node => node.Key == "/netcdctl-bench"),
             explain: () => bench.Errors);
 
-        bench.Signal(UnixSignal.Interrupt);
+        bench.Signal(PosixSignal.SIGINT);
 
         Assert.Equal(0, await bench.WaitForExitAsync());
         Assert.Equal("/app\n", (await Netcdctl.RunAtAsync(Url, "ls", "/")).Output);
@@ -263,7 +264,7 @@ public sealed class SubtreeCommandTests : IAsyncLifetime, IDisposable
         await _server!.KillAsync();
 
         await Poll.UntilAsync("the member is down", () => top.Output.Contains(" down\n", StringComparison.Ordinal));
-        top.Signal(UnixSignal.Interrupt);
+        top.Signal(PosixSignal.SIGINT);
         Assert.Equal(0, await top.WaitForExitAsync());
     }
 

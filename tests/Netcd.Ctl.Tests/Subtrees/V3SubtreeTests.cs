@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Google.Protobuf;
 using Netcd.Client.V3.Messages;
 using Netcd.TestKit.Processes;
@@ -185,7 +186,7 @@ public sealed class V3SubtreeTests(BothApisFixture members) : IClassFixture<Both
                 ? null
                 : "",
             () => copy.Errors);
-        copy.Signal(UnixSignal.Interrupt);
+        copy.Signal(PosixSignal.SIGINT);
 
         Assert.True(await copy.WaitForExitAsync() == 0, copy.Errors);
         Assert.EndsWith("Both sides have the same 2 v3 keys.\n", copy.Errors, StringComparison.Ordinal);

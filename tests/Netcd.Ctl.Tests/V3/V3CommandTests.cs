@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using Google.Protobuf;
 using Netcd.Client.V3.Messages;
@@ -24,10 +25,10 @@ public sealed class V3CommandTests(V3CtlServer server) : IClassFixture<V3CtlServ
         await UntilKeysAsync("m/", count: 3);
         Assert.Equal("", second.Output);
 
-        first.Signal(UnixSignal.Terminate);
+        first.Signal(PosixSignal.SIGTERM);
         await PrintsAsync(second, "m/");
         Assert.Equal("", third.Output);
-        second.Signal(UnixSignal.Terminate);
+        second.Signal(PosixSignal.SIGTERM);
 
         Assert.Equal((0, 0), (await second.WaitForExitAsync(), await third.WaitForExitAsync()));
         Assert.Matches("^m/[0-9a-f]+ [0-9]+\n$", third.Output);
@@ -46,9 +47,9 @@ public sealed class V3CommandTests(V3CtlServer server) : IClassFixture<V3CtlServ
         using var third = server.Start(ServerProgram.Etcd35Tool("etcdctl"), "elect e three");
         await UntilKeysAsync("e/", count: 3);
 
-        second.Signal(UnixSignal.Terminate);
+        second.Signal(PosixSignal.SIGTERM);
         Assert.Equal((1, "Error: context canceled\n"), (await second.WaitForExitAsync(), second.Errors));
-        first.Signal(UnixSignal.Terminate);
+        first.Signal(PosixSignal.SIGTERM);
         await PrintsAsync(third, "\nthree\n");
         await PrintsAsync(observer, "\nthree\n");
 

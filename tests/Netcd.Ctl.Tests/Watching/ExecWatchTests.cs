@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Netcd.Client;
 using Netcd.TestKit.Processes;
 
@@ -46,9 +47,9 @@ public sealed class ExecWatchTests : IDisposable
     }
 
     [Theory]
-    [InlineData(UnixSignal.Interrupt)]
-    [InlineData(UnixSignal.Terminate)]
-    public async Task With_restart_the_running_program_is_terminated_on_exit(UnixSignal signal)
+    [InlineData(PosixSignal.SIGINT)]
+    [InlineData(PosixSignal.SIGTERM)]
+    public async Task With_restart_the_running_program_is_terminated_on_exit(PosixSignal signal)
     {
         using var run = await StartAsync(
             "--restart",

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Netcd.Client;
 using Netcd.Client.Keys;
 using Netcd.TestKit.Clusters;
@@ -140,7 +141,7 @@ public sealed class WatchFaultTests
             () => Task.FromResult(Printed().EndsWith(last, StringComparison.Ordinal) ? last : null),
             explain: () => $"{watch.Output}\n{watch.Errors}");
         Assert.Equal(string.Join(' ', values), Printed());
-        watch.Signal(UnixSignal.Interrupt);
+        watch.Signal(PosixSignal.SIGINT);
         Assert.Equal(0, await watch.WaitForExitAsync());
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
@@ -57,10 +58,10 @@ public sealed class AgentProofTests(ITestOutputHelper output)
             Directory.Delete(site.DataDir, recursive: true);
             Restart();
         });
-        await StepAsync("freeze it until its token has expired", () => site.Agent.Signal(UnixSignal.Stop), () =>
+        await StepAsync("freeze it until its token has expired", () => site.Agent.Signal(ChildProcess.Stop), () =>
         {
             Thread.Sleep(TimeSpan.FromSeconds(TokenSeconds + 3));
-            site.Agent.Signal(UnixSignal.Continue);
+            site.Agent.Signal(PosixSignal.SIGCONT);
         });
         await StepAsync("kill its member", () => member.KillAsync().GetAwaiter().GetResult(), member.Launch, isMember: true);
         await StepAsync("freeze its member", member.Pause, member.Resume, isMember: true);
@@ -187,7 +188,7 @@ public sealed class AgentProofTests(ITestOutputHelper output)
         Assert.Equal(1, await site.ReadMetricAsync("netcd_backup_gaps_total"));
         Assert.Single(await ListTimelinesAsync());
 
-        site.Agent.Signal(UnixSignal.Stop);
+        site.Agent.Signal(ChildProcess.Stop);
         await member.KillAsync();
         member.Wipe();
         ChildProcess.Succeed(
@@ -196,7 +197,7 @@ public sealed class AgentProofTests(ITestOutputHelper output)
             $"--initial-advertise-peer-urls={member.Options.PeerUrl}");
         member.Launch();
         await PutAsync("restored", count: 5);
-        site.Agent.Signal(UnixSignal.Continue);
+        site.Agent.Signal(PosixSignal.SIGCONT);
         await site.CatchUpAsync();
 
         Assert.Equal(2, (await ListTimelinesAsync()).Length);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using Netcd.EndToEnd.Tests.Cluster;
 using Netcd.EndToEnd.Tests.Cluster.Mixed;
@@ -74,9 +75,9 @@ public sealed class TrialFaultTests(ITestOutputHelper output) : IDisposable
 
     private async Task FreezeAsync()
     {
-        _site.Learner.Signal(UnixSignal.Stop);
+        _site.Learner.Signal(ChildProcess.Stop);
         await WriteAsync(FewWrites, valueBytes: 30_000); // More than its sockets hold.
-        _site.Learner.Signal(UnixSignal.Continue);
+        _site.Learner.Signal(PosixSignal.SIGCONT);
     }
 
     private async Task KillForLongAsync()

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
@@ -37,7 +38,7 @@ internal sealed class InstallerNode(InstallerSite site, string name) : IDisposab
         _process = ChildProcess.Start(site.Package.Server.Path, arguments, variables);
     }
 
-    public Task StopAsync(UnixSignal signal)
+    public Task StopAsync(PosixSignal signal)
     {
         Process.Signal(signal);
         return Process.WaitForExitAsync();

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json.Nodes;
 using Netcd.TestKit.Processes;
@@ -63,7 +64,7 @@ public sealed class KubesprayTests
         await node.PutAsync("first");
         await node.PutAsync("second");
 
-        await node.StopAsync(UnixSignal.Terminate);
+        await node.StopAsync(PosixSignal.SIGTERM);
         await StartAsync(site, node, "existing", [node]);
 
         Assert.True(await node.HasKeyAsync("first") && await node.HasKeyAsync("second"));
@@ -105,15 +106,15 @@ public sealed class KubesprayTests
         await Task.WhenAll(all.Select(node => StartAsync(site, node, "new", all)));
         var (survivor, snapshot) = (all[0], site.Files.Child("snapshot.db"));
 
-        await all[2].StopAsync(UnixSignal.Terminate);
+        await all[2].StopAsync(PosixSignal.SIGTERM);
         await Task.WhenAll(survivor.WaitUntilHealthyAsync(), all[1].WaitUntilHealthyAsync());
         await survivor.PutAsync("kept");
         Assert.Equal((2, 1), await CountHealthAsync(site, all));
-        await all[1].StopAsync(UnixSignal.Kill);
+        await all[1].StopAsync(PosixSignal.SIGKILL);
         Assert.Equal((0, 3), await CountHealthAsync(site, all));
 
         await site.EtcdctlAsync([survivor], "snapshot", "save", snapshot);
-        await survivor.StopAsync(UnixSignal.Terminate);
+        await survivor.StopAsync(PosixSignal.SIGTERM);
         Directory.Delete(survivor.DataDir, recursive: true);
         await site.EtcdctlAsync( // etcd 3.6 has this command only in etcdutl.
             all, "snapshot", "restore", snapshot, "--name", survivor.Name, "--data-dir", survivor.DataDir,

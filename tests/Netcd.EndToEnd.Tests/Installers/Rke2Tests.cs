@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using Netcd.Disk.Files;
 using Netcd.TestKit.Clusters;
@@ -51,7 +52,7 @@ public sealed class Rke2Tests
         }
 
         await site.EtcdctlAsync([node], "snapshot", "save", snapshot);
-        await node.StopAsync(UnixSignal.Terminate);
+        await node.StopAsync(PosixSignal.SIGTERM);
         Directory.Delete(node.DataDir, recursive: true);
         ChildProcess.Succeed(
             ServerProgram.Etcd35Tool("etcdutl"), "snapshot", "restore", snapshot, "--name", node.Name, "--data-dir", node.DataDir,
@@ -77,10 +78,10 @@ public sealed class Rke2Tests
         await second.WaitUntilHealthyAsync();
         Assert.Equal([first.Name, second.Name], await second.MemberNamesAsync());
 
-        await Task.WhenAll(first.StopAsync(UnixSignal.Kill), second.StopAsync(UnixSignal.Kill));
+        await Task.WhenAll(first.StopAsync(PosixSignal.SIGKILL), second.StopAsync(PosixSignal.SIGKILL));
         Launch(site, first, "new", [first], isReset: false);
         await first.WaitForProbeAsync(Probe);
-        await first.StopAsync(UnixSignal.Terminate);
+        await first.StopAsync(PosixSignal.SIGTERM);
 
         await ResetAsync(site, first);
     }
@@ -91,7 +92,7 @@ public sealed class Rke2Tests
         await StartAsync(site, node, "new", [node], isReset: true);
         Assert.Equal([node.Name], await node.MemberNamesAsync());
 
-        await node.StopAsync(UnixSignal.Terminate);
+        await node.StopAsync(PosixSignal.SIGTERM);
         await StartAsync(site, node, "new", [node], isReset: false);
         Assert.True(await node.HasKeyAsync(BootstrapKey));
     }
@@ -111,9 +112,9 @@ public sealed class Rke2Tests
     private static string Copy(InstallerNode node)
     {
         var copy = $"{node.DataDir}-{Guid.NewGuid():N}";
-        node.Process.Signal(UnixSignal.Stop);
+        node.Process.Signal(ChildProcess.Stop);
         ChildProcess.Succeed(Installed.Find("cp"), "--archive", "--sparse=always", node.DataDir, copy);
-        node.Process.Signal(UnixSignal.Continue);
+        node.Process.Signal(PosixSignal.SIGCONT);
         return copy;
     }
 

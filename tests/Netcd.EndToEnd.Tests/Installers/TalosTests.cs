@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Installers;
@@ -20,11 +21,11 @@ public sealed class TalosTests
         var alarms = await node.CallAsync("maintenance/alarm", "{}"); // Talos crashes if this has no header.
         Assert.Equal($"{status["leader"]}", $"{alarms["header"]?["member_id"]}");
 
-        await node.StopAsync(UnixSignal.Terminate);
+        await node.StopAsync(PosixSignal.SIGTERM);
         await StartAsync(site, node, []);
         Assert.Equal($"{status["leader"]}", $"{(await node.StatusAsync())["leader"]}");
 
-        await node.StopAsync(UnixSignal.Terminate);
+        await node.StopAsync(PosixSignal.SIGTERM);
         File.Copy($"{node.DataDir}/member/snap/db", db);
         Directory.Delete($"{node.DataDir}/member", recursive: true);
         ChildProcess.Succeed(

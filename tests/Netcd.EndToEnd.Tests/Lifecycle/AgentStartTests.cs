@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -120,7 +121,7 @@ public sealed class AgentStartTests
         await site.CatchUpAsync();
         var lease = (await site.EtcdctlAsync("lease", "grant", "900")).Split(' ')[1];
         await site.EtcdctlAsync("put", "key", "value", $"--lease={lease}");
-        site.Agent.Signal(UnixSignal.Terminate);
+        site.Agent.Signal(PosixSignal.SIGTERM);
         await site.Agent.WaitForExitAsync();
 
         var restored = await site.AssertRestoresAsync(await site.MarkAsync(), "lease", "timetolive", lease);

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
@@ -53,7 +54,7 @@ public sealed class LogTests
         File.Move(log, log + ".1");
         File.Move(audit, audit + ".1");
 
-        server.Signal(UnixSignal.HangUp);
+        server.Signal(PosixSignal.SIGHUP);
         await Poll.UntilAsync("both are there again", () => File.Exists(log) && File.Exists(audit));
         Assert.Equal(200, (await server.GetAsync("/v2/keys/")).Status);
         Assert.Equal(143, await server.StopAsync());

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 
@@ -6,9 +7,9 @@ namespace Netcd.EndToEnd.Tests.Lifecycle;
 public sealed class ShutdownTests
 {
     [Theory]
-    [InlineData(UnixSignal.Terminate, 143)]
-    [InlineData(UnixSignal.Interrupt, 130)]
-    public async Task A_signal_stops_the_server_cleanly_with_the_matching_exit_status(UnixSignal signal, int status)
+    [InlineData(PosixSignal.SIGTERM, 143)]
+    [InlineData(PosixSignal.SIGINT, 130)]
+    public async Task A_signal_stops_the_server_cleanly_with_the_matching_exit_status(PosixSignal signal, int status)
     {
         using var directory = new TemporaryDirectory();
         using var server = await TestServers.StartNetcdAsync(directory);
@@ -21,9 +22,9 @@ public sealed class ShutdownTests
 
     /// <summary>A shell without job control starts background ("&amp;") commands this way.</summary>
     [Theory]
-    [InlineData(UnixSignal.Terminate, 143)]
-    [InlineData(UnixSignal.Interrupt, 130)]
-    public async Task A_signal_stops_a_server_that_was_started_with_it_ignored(UnixSignal signal, int status)
+    [InlineData(PosixSignal.SIGTERM, 143)]
+    [InlineData(PosixSignal.SIGINT, 130)]
+    public async Task A_signal_stops_a_server_that_was_started_with_it_ignored(PosixSignal signal, int status)
     {
         using var directory = new TemporaryDirectory();
         var shell = new ServerProgram(
@@ -38,10 +39,10 @@ public sealed class ShutdownTests
 
     /// <summary>The kernel drops a signal to process 1 that it has no handler for.</summary>
     [Theory]
-    [InlineData(UnixSignal.Terminate)]
-    [InlineData(UnixSignal.Interrupt)]
+    [InlineData(PosixSignal.SIGTERM)]
+    [InlineData(PosixSignal.SIGINT)]
     [Trait("Tier", "System")]
-    public async Task A_signal_stops_process_1_of_a_container(UnixSignal signal)
+    public async Task A_signal_stops_process_1_of_a_container(PosixSignal signal)
     {
         using var directory = new TemporaryDirectory();
         var container = new ServerProgram(

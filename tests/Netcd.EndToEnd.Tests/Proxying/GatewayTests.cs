@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Netcd.EndToEnd.Tests.Cluster;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
@@ -26,7 +27,7 @@ public sealed class GatewayTests
         await first.KillAsync();
         Assert.Equal(["second"], await NamesAsync(port));
 
-        gateway.Signal(UnixSignal.Terminate);
+        gateway.Signal(PosixSignal.SIGTERM);
         Assert.Equal(143, await gateway.WaitForExitAsync());
     }
 
@@ -38,8 +39,8 @@ public sealed class GatewayTests
         using var gateway = Start("netcd", "--endpoints", "127.0.0.1:1", "--listen-addr", $"127.0.0.1:{port}");
         await Poll.UntilAsync("it takes connections", () => CanConnectAsync(port), () => gateway.Errors);
 
-        gateway.Signal(UnixSignal.HangUp);
-        gateway.Signal(UnixSignal.Terminate);
+        gateway.Signal(PosixSignal.SIGHUP);
+        gateway.Signal(PosixSignal.SIGTERM);
 
         Assert.Equal(143, await gateway.WaitForExitAsync());
     }

@@ -63,7 +63,7 @@ public sealed class RealEtcdTakesOverTests
         }
         else
         {
-            Assert.Equal(128 + (int)UnixSignal.Terminate, await server.StopAsync());
+            Assert.Equal(143, await server.StopAsync()); // A shell's status after SIGTERM.
         }
 
         return (state, history);

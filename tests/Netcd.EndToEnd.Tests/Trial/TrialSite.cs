@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
@@ -103,7 +104,7 @@ internal sealed class TrialSite(ProcessCluster cluster) : IDisposable
     {
         if (!Learner.HasExited)
         {
-            Learner.Signal(UnixSignal.Kill);
+            Learner.Signal(PosixSignal.SIGKILL);
         }
 
         await Learner.WaitForExitAsync();

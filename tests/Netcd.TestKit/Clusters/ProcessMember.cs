@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -113,12 +114,12 @@ public sealed partial class ProcessMember(ServerProgram program, ServerOptions o
     public void Pause()
     {
         IsPaused = true;
-        Running.Signal(UnixSignal.Stop);
+        Running.Signal(ChildProcess.Stop);
     }
 
     public void Resume()
     {
-        Running.Signal(UnixSignal.Continue);
+        Running.Signal(PosixSignal.SIGCONT);
         IsPaused = false;
     }
 

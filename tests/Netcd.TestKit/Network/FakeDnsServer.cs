@@ -24,7 +24,11 @@ public sealed class FakeDnsServer : IDisposable
     /// <summary>The SRV priority of each host that has another than 0.</summary>
     public Dictionary<string, ushort> Priorities { get; } = [];
 
-    public IPEndPoint EndPoint => (IPEndPoint)_socket.Client.LocalEndPoint!;
+    /// <summary>Whether it responds to every query with SERVFAIL.</summary>
+    public bool Fails { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Returns a resolver that asks only this server.</summary>
+    public DnsResolver CreateResolver() => new(new DnsResolverOptions { Servers = { (IPEndPoint)_socket.Client.LocalEndPoint! } });
 
     public void Dispose() => _socket.Dispose();
 
@@ -47,10 +51,10 @@ public sealed class FakeDnsServer : IDisposable
     private byte[] BuildResponse(byte[] request)
     {
         var (name, end) = ReadName(request);
-        var records = _records.GetValueOrDefault(name);
+        var records = Fails ? null : _records.GetValueOrDefault(name);
         using var response = new MemoryStream();
         response.Write(request.AsSpan(0, 2));
-        Write(response, (ushort)(records is null ? 0x8583 : 0x8580)); // NXDOMAIN or NOERROR.
+        Write(response, (ushort)(Fails ? 0x8582 : records is null ? 0x8583 : 0x8580)); // SERVFAIL, NXDOMAIN or NOERROR.
         Write(response, 1, (ushort)(records?.Length ?? 0), 0, 0);
         response.Write(request.AsSpan(HeaderBytes, end + 4 - HeaderBytes));
         foreach (var (host, port) in records ?? [])

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using System.Text;
 
 namespace Netcd.TestKit.Processes;
@@ -6,6 +7,9 @@ namespace Netcd.TestKit.Processes;
 /// <summary>A program under test. Its output is captured, and it never outlives the test host.</summary>
 public sealed class ChildProcess : IDisposable
 {
+    /// <summary>SIGSTOP on Linux, for which .NET has no name.</summary>
+    public const PosixSignal Stop = (PosixSignal)19;
+
     private readonly Process _process;
     private readonly StringBuilder _output = new();
     private readonly StringBuilder _errors = new();
@@ -28,19 +32,13 @@ public sealed class ChildProcess : IDisposable
         IEnumerable<string> arguments,
         IReadOnlyDictionary<string, string> environment)
     {
-        var start = new ProcessStartInfo(Installed.Find("setpriv"))
+        var start = new ProcessStartInfo(program, arguments)
         {
+            KillOnParentExit = true,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            UseShellExecute = false,
         };
-        string[] prefix = ["--pdeathsig", "KILL", "--", program];
-        foreach (var argument in prefix.Concat(arguments))
-        {
-            start.ArgumentList.Add(argument);
-        }
-
         foreach (var (name, value) in environment)
         {
             start.Environment[name] = value;
@@ -49,7 +47,7 @@ public sealed class ChildProcess : IDisposable
         var child = new ChildProcess(new Process { StartInfo = start });
         child._process.OutputDataReceived += (_, line) => Append(child._output, line.Data);
         child._process.ErrorDataReceived += (_, line) => Append(child._errors, line.Data);
-        SpawnThread.Run(child._process.Start);
+        child._process.Start();
         child._process.StandardInput.Close();
         child._process.BeginOutputReadLine();
         child._process.BeginErrorReadLine();
@@ -77,13 +75,17 @@ public sealed class ChildProcess : IDisposable
             : throw new IOException($"{program} {string.Join(' ', arguments)} failed:\n{child.Output}{child.Errors}");
     }
 
-    /// <summary>After <see cref="UnixSignal.Stop"/>, it returns once the program has stopped.</summary>
-    public void Signal(UnixSignal signal)
+    /// <summary>After <see cref="Stop"/>, it returns once the program has stopped.</summary>
+    public void Signal(PosixSignal signal)
     {
-        UnixSignals.Send(Id, signal);
-        if (signal == UnixSignal.Stop && !SpinWait.SpinUntil(() => HasExited || HasStopped(), Poll.Deadline))
+        if (!_process.Signal(signal))
         {
-            throw new TimeoutException($"{_process.StartInfo.ArgumentList[3]} does not stop.\n{Output}\n{Errors}");
+            throw new InvalidOperationException($"{_process.StartInfo.FileName} has exited before {signal}.\n{Output}\n{Errors}");
+        }
+
+        if (signal == Stop && !SpinWait.SpinUntil(() => HasExited || HasStopped(), Poll.Deadline))
+        {
+            throw new TimeoutException($"{_process.StartInfo.FileName} does not stop.\n{Output}\n{Errors}");
         }
     }
 
@@ -101,7 +103,7 @@ public sealed class ChildProcess : IDisposable
         }
         catch (OperationCanceledException)
         {
-            throw new TimeoutException($"{_process.StartInfo.ArgumentList[3]} does not end.\n{Output}\n{Errors}");
+            throw new TimeoutException($"{_process.StartInfo.FileName} does not end.\n{Output}\n{Errors}");
         }
 
         return _process.ExitCode;
@@ -116,7 +118,7 @@ public sealed class ChildProcess : IDisposable
             _process.WaitForExit();
         }
 
-        var program = _process.StartInfo.ArgumentList[3];
+        var program = _process.StartInfo.FileName;
         _process.Dispose();
         CrashLog.Check(program, Errors + Output);
     }

@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Runtime.InteropServices;
 using Netcd.TestKit.RawHttp;
 
 namespace Netcd.TestKit.Processes;
@@ -77,21 +78,21 @@ public sealed class ServerProcess : IDisposable
 
     public Task<RawResponse> GetAsync(string target) => SendAsync(RawRequest.Get(target));
 
-    public void Signal(UnixSignal signal) => _process.Signal(signal);
+    public void Signal(PosixSignal signal) => _process.Signal(signal);
 
     public Task<int> WaitForExitAsync() => _process.WaitForExitAsync();
 
     /// <summary>Stops the server with SIGTERM and returns its exit status.</summary>
     public async Task<int> StopAsync()
     {
-        Signal(UnixSignal.Terminate);
+        Signal(PosixSignal.SIGTERM);
         return await WaitForExitAsync();
     }
 
     /// <summary>Kills the server with SIGKILL to simulate a crash.</summary>
     public async Task KillAsync()
     {
-        Signal(UnixSignal.Kill);
+        Signal(PosixSignal.SIGKILL);
         await WaitForExitAsync();
     }
 

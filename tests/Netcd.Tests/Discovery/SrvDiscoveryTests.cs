@@ -1,4 +1,3 @@
-using DnsClient;
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Discovery;
 using Netcd.Server.Lifecycle;
@@ -85,7 +84,7 @@ public sealed class SrvDiscoveryTests
         string serviceName, Dictionary<string, (string Host, ushort Port)[]> records, MemberOptions? options = null)
     {
         using var server = new FakeDnsServer(records);
-        var dns = new LookupClient(new LookupClientOptions(server.EndPoint) { UseCache = false });
+        using var dns = server.CreateResolver();
         return await new SrvDiscovery(new SrvResolver(dns, "example.com", serviceName, NullLogger.Instance))
             .JoinAsync(options ?? Options, CancellationToken.None);
     }

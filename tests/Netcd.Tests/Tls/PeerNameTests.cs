@@ -1,8 +1,6 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using DnsClient;
 using Netcd.Host.Tls;
 using Netcd.Srv;
 using Netcd.TestKit.Network;
@@ -27,8 +25,8 @@ public sealed class PeerNameTests
         {
             await File.WriteAllTextAsync(hostsFile, hosts);
             using var server = new FakeDnsServer(new() { ["9.0.0.127.in-addr.arpa"] = [("pod.clients.test", 0), (secondRecord, 0)] });
-            var check = new PeerAddressCheck(
-                TimeProvider.System, address => ReverseLookup.ListNames(address, hostsFile, () => new LookupClient(server.EndPoint)));
+            using var dns = server.CreateResolver();
+            var check = new PeerAddressCheck(TimeProvider.System, address => ReverseLookup.ListNames(address, hostsFile, dns));
 
             Assert.Equal(isAccepted, await AcceptsAsync(check));
         }
@@ -38,19 +36,24 @@ public sealed class PeerNameTests
         }
     }
 
-    [Fact]
-    public async Task A_peer_that_matched_is_accepted_while_no_name_server_responds()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_peer_that_matched_is_accepted_while_the_name_server_fails(bool isDown)
     {
         using var server = new FakeDnsServer(new() { ["9.0.0.127.in-addr.arpa"] = [("pod.clients.test", 0), ("m0.peers.test", 0)] });
-        using var silent = new UdpClient(new IPEndPoint(IPAddress.Loopback, port: 0));
-        var options = new LookupClientOptions(server.EndPoint);
+        using var dns = server.CreateResolver();
         var check = new PeerAddressCheck(
             TimeProvider.System,
             static _ => ["pod.clients.test"],
-            address => ReverseLookup.ListNames(address, hostsFile: "", () => new LookupClient(options)));
+            address => ReverseLookup.ListNames(address, hostsFile: "", dns));
         Assert.True(await AcceptsAsync(check));
 
-        options = new LookupClientOptions((IPEndPoint)silent.Client.LocalEndPoint!) { Timeout = TimeSpan.FromMilliseconds(1), Retries = 0 };
+        server.Fails = true;
+        if (isDown)
+        {
+            server.Dispose();
+        }
 
         Assert.True(await AcceptsAsync(check));
     }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Netcd.Kubernetes.Decoding;
 using Netcd.Kubernetes.Schema;
 using Netcd.Wire;
 
@@ -64,18 +65,16 @@ internal sealed class ProtobufNode(ReadOnlyMemory<byte> content, ApiType? type =
         new ProtobufNode(default).With(Seconds, new ProtobufNode(default, varint: (ulong)time.ToUnixTimeSeconds()))
             .With(Nanos, new ProtobufNode(default, varint: (ulong)time.Millisecond * 1_000_000)));
 
+    private static ProtobufNode NodeOf(WireField field) =>
+        field.IsVarint ? new(default, varint: (ulong)field.Varint)
+        : field.IsDelimited ? new(field.Bytes)
+        : throw new WireFormatException($"field {field.Number} has wire type {field.WireType}");
+
     private List<(int Number, ProtobufNode Node)> ReadFields()
     {
-        var fields = new List<(int, ProtobufNode)>();
         try
         {
-            for (var reader = new ProtoReader(content.Span); reader.Next();)
-            {
-                fields.Add(
-                    (reader.Field, reader.WireType == 0 ? new(default, varint: reader.Varint()) : new(content[reader.BytesRange()])));
-            }
-
-            return fields;
+            return [.. WireField.ReadAll(content).Select(static field => (field.Number, NodeOf(field)))];
         }
         catch (WireFormatException)
         {

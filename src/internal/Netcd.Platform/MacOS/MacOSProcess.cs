@@ -13,14 +13,10 @@ internal sealed class MacOSProcess() : UnixProcess(openFilesResource: 8, "/dev/f
 
     public override IReadOnlyList<ProcessEntry> ListProcesses()
     {
-        var start = new ProcessStartInfo("/bin/ps", ["-A", "-o", "stat=", "-o", "pid=", "-o", "ppid=", "-o", "pgid=", "-o", "lstart="])
-        {
-            RedirectStandardOutput = true,
-        };
-        using var ps = Process.Start(start)!; // Null only with UseShellExecute.
+        var ps = Process.RunAndCaptureText("/bin/ps", ["-A", "-o", "stat=", "-o", "pid=", "-o", "ppid=", "-o", "pgid=", "-o", "lstart="]);
         return
         [
-            .. from line in ps.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .. from line in ps.StandardOutput.Split('\n', StringSplitOptions.RemoveEmptyEntries)
                let fields = line.Split(' ', count: 5, StringSplitOptions.RemoveEmptyEntries)
                where !fields[0].StartsWith('Z')
                select new ProcessEntry(Parse(fields[1]), Parse(fields[2]), Parse(fields[3]), fields[4]),

@@ -1,4 +1,4 @@
-#:package Aspire.Hosting.AppHost@17.0.0
+#:package Aspire.Hosting.AppHost@17.0.3
 #:package Netcd.Aspire.Hosting@*
 #:package Netcd.Client.V3@*
 

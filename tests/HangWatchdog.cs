@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Reflection;
-using Xunit.Sdk;
+using Xunit.v3;
 
 [assembly: HangWatchdog]
 
@@ -21,13 +21,13 @@ file sealed class HangWatchdogAttribute : BeforeAfterTestAttribute
         }
     }
 
-    public override void Before(MethodInfo methodUnderTest)
+    public override void Before(MethodInfo methodUnderTest, IXunitTest test)
     {
         Running[methodUnderTest] = true;
         Volatile.Write(ref _lastEventMs, Environment.TickCount64);
     }
 
-    public override void After(MethodInfo methodUnderTest)
+    public override void After(MethodInfo methodUnderTest, IXunitTest test)
     {
         Running.TryRemove(methodUnderTest, out _);
         Volatile.Write(ref _lastEventMs, Environment.TickCount64);

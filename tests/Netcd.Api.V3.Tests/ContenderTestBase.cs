@@ -22,7 +22,7 @@ public abstract class ContenderTestBase : IAsyncLifetime
 
     private protected Member Follower { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Cluster = await RunningCluster.BootstrapAsync(
             options => Adapt(options with { ServesV3 = true, SnapshotCount = 100, SnapshotCatchUpEntries = 50, PreVote = true }),
@@ -36,7 +36,7 @@ public abstract class ContenderTestBase : IAsyncLifetime
         await Task.WhenAll(Enumerable.Range(1, 4).Select(GrantAsync));
     }
 
-    public async Task DisposeAsync() => await Cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Cluster.DisposeAsync();
 
     private protected virtual Server.Options.MemberOptions Adapt(Server.Options.MemberOptions options) => options;
 

@@ -3,7 +3,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Client.V3.Tests;
 
 /// <summary>One server for all tests of a collection.</summary>
-public abstract class SharedV3Server(ServerProgram program) : IAsyncLifetime, IDisposable
+public abstract class SharedV3Server(ServerProgram program) : IAsyncLifetime
 {
     private readonly TemporaryDirectory _directory = new();
     private ServerProcess? _process;
@@ -14,15 +14,14 @@ public abstract class SharedV3Server(ServerProgram program) : IAsyncLifetime, ID
 
     public string Url => $"http://127.0.0.1:{Port}";
 
-    public async Task InitializeAsync() =>
+    public async ValueTask InitializeAsync() =>
         _process = await ServerProcess.StartAsync(program, new ServerOptions { DataDir = _directory.Child("data"), ClientPort = Port });
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _process?.Dispose();
         _directory.Dispose();
         GC.SuppressFinalize(this);
+        return ValueTask.CompletedTask;
     }
 }

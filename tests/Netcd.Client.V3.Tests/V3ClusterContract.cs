@@ -7,7 +7,7 @@ namespace Netcd.Client.V3.Tests;
 
 /// <summary>The client's guarantees in a cluster of three whose members are killed.</summary>
 [Trait("Tier", "Integration")]
-public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime, IDisposable
+public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime
 {
     private const int Writers = 3;
     private const int WritesPerPhase = 20;
@@ -16,16 +16,15 @@ public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime,
     private readonly ProcessCluster _cluster =
         ProcessCluster.Create(ProcessClusterOptions.Of(program, members: 3) with { UsesV2 = false, ExtraFlags = ["--bcrypt-cost=4"] });
 
-    public Task InitializeAsync() => _cluster.LaunchAsync();
+    public async ValueTask InitializeAsync() => await _cluster.LaunchAsync();
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _deadline.Cancel();
         _cluster.Dispose();
         _deadline.Dispose();
         GC.SuppressFinalize(this);
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

@@ -9,7 +9,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests;
 
 /// <summary>A shared fixture: a netcd with both APIs, and an etcd 3.5 without v2, as etcd 3.6 is. Each test uses its own keys.</summary>
-public sealed class BothApisFixture : IAsyncLifetime, IDisposable
+public sealed class BothApisFixture : IAsyncLifetime
 {
     private readonly TemporaryDirectory _directory = new();
 
@@ -17,19 +17,18 @@ public sealed class BothApisFixture : IAsyncLifetime, IDisposable
 
     internal TestMember Etcd { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Netcd = await TestMember.StartNetcdAsync(_directory.Child("netcd"));
         Etcd = await TestMember.StartAsync(ServerProgram.Etcd35 with { Arguments = [] }, _directory.Child("etcd"));
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         Netcd?.Dispose();
         Etcd?.Dispose();
         _directory.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     /// <summary>A running member, with a client for each API.</summary>

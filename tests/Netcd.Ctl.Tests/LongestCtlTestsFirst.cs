@@ -1,5 +1,4 @@
 using Netcd.Ctl.Tests.Differential;
-using Xunit.Abstractions;
 
 [assembly: TestCollectionOrderer("Netcd.Ctl.Tests.LongestCtlTestsFirst", "Netcd.Ctl.Tests")]
 

@@ -2,7 +2,6 @@ using Netcd.EndToEnd.Tests.Chaos;
 using Netcd.EndToEnd.Tests.Faults;
 using Netcd.EndToEnd.Tests.Installing;
 using Netcd.EndToEnd.Tests.Setups;
-using Xunit.Abstractions;
 
 [assembly: TestCollectionOrderer("Netcd.EndToEnd.Tests.LongestFirst", "Netcd.EndToEnd.Tests")]
 

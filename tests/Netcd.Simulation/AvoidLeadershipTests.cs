@@ -1,7 +1,6 @@
 using Netcd.Simulation.Running;
 using Netcd.TestKit;
 using Netcd.TestKit.Files;
-using Xunit.Abstractions;
 
 namespace Netcd.Simulation;
 

@@ -2,7 +2,6 @@ using Netcd.Raft;
 using Netcd.Simulation.Running;
 using Netcd.TestKit;
 using Netcd.TestKit.Files;
-using Xunit.Abstractions;
 
 namespace Netcd.Simulation;
 

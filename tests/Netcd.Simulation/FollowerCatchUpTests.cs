@@ -3,7 +3,6 @@ using Netcd.Raft;
 using Netcd.Server.Options;
 using Netcd.Simulation.Running;
 using Netcd.TestKit.Files;
-using Xunit.Abstractions;
 
 namespace Netcd.Simulation;
 

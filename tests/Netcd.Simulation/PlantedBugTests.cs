@@ -1,7 +1,6 @@
 using Netcd.Simulation.Bugs;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Runs;
-using Xunit.Abstractions;
 
 namespace Netcd.Simulation;
 

@@ -4,6 +4,7 @@ using System.Globalization;
 using Netcd.Simulation;
 using Netcd.Simulation.Backup;
 using Netcd.Simulation.Runs;
+using Xunit.Runner.InProc.SystemConsole;
 
 const string Usage = """
     usage: Netcd.Simulation --seed N [--only 1,2|none] [--clients N] [--until MS] [--minor 6|7] [--bug NAME [--leave-bug-out]] [--shrink]
@@ -12,6 +13,12 @@ const string Usage = """
            Netcd.Simulation --backup-seed N [--seeds N] [--bug NAME]
     All but the last take --damage, which also damages files.
     """;
+
+// The program also runs this project's tests. No option of xunit has two dashes.
+if (args is [var option, ..] && !option.StartsWith("--", StringComparison.Ordinal))
+{
+    return await ConsoleRunner.Run(args);
+}
 
 var values = new Dictionary<string, string>(StringComparer.Ordinal);
 for (var i = 0; i < args.Length; i++)

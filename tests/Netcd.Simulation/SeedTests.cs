@@ -1,6 +1,5 @@
 using Netcd.Simulation.Runs;
 using Netcd.TestKit;
-using Xunit.Abstractions;
 
 namespace Netcd.Simulation;
 

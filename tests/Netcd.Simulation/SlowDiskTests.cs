@@ -5,7 +5,6 @@ using Netcd.Server.Proposals;
 using Netcd.Simulation.Running;
 using Netcd.Store.V2;
 using Netcd.TestKit;
-using Xunit.Abstractions;
 
 namespace Netcd.Simulation;
 

@@ -28,7 +28,7 @@ public sealed class AuthCallTests : IAsyncLifetime
     private string _root = "";
     private string _user = "";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _running = await RunningMember.StartAsync(
             new MemoryFileSystem(), new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true });
@@ -46,7 +46,7 @@ public sealed class AuthCallTests : IAsyncLifetime
         (_root, _user) = (await LogInAsync("root"), await LogInAsync("u"));
     }
 
-    public async Task DisposeAsync() => await _running.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _running.DisposeAsync();
 
     [Fact]
     public async Task A_token_lasts_while_it_is_used_and_expires_when_it_is_not()

@@ -29,7 +29,7 @@ public sealed class OldPasswordTests : IAsyncLifetime
     private Member _leader = null!;
     private InProcessV3Api _root = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true }, "a", "b", "c");
         _leader = await _cluster.LeaderAsync();
@@ -45,7 +45,7 @@ public sealed class OldPasswordTests : IAsyncLifetime
         }
     }
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Theory]
     [InlineData("simple", InvalidToken)]

@@ -18,14 +18,14 @@ public sealed class ClientLimitCallTests : IAsyncLifetime
     private Member _member = null!;
     private InProcessV3Api _app = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true }, "a");
         _member = await _cluster.LeaderAsync();
         _app = new InProcessV3Api(_member, user: "app");
     }
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
     public async Task A_client_beyond_its_rate_is_refused_but_may_still_renew_revoke_and_compact()

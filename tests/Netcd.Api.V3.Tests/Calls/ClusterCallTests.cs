@@ -19,7 +19,7 @@ public sealed class ClusterCallTests : IAsyncLifetime
     private Member _leader = null!;
     private Member[] _followers = [];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true }, "a", "b", "c");
         _cluster.Network.Status = MemoryNetwork.NetcdStatus;
@@ -27,7 +27,7 @@ public sealed class ClusterCallTests : IAsyncLifetime
         _followers = [.. _cluster.Members.Where(member => member != _leader)];
     }
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
     public async Task A_linearizable_member_list_needs_a_quorum()

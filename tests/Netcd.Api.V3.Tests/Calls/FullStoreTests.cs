@@ -18,7 +18,7 @@ using Member = Netcd.Server.Member;
 namespace Netcd.Api.V3.Tests.Calls;
 
 /// <summary>Tests how NOSPACE ends by itself, and how compactions near the quota prevent it.</summary>
-public sealed class FullStoreTests : IAsyncLifetime, IDisposable
+public sealed class FullStoreTests : IAsyncLifetime
 {
     private const string Disarmed = "disarmed the NOSPACE alarm";
     private const string LeaseKey = "/registry/leases/kube-system/kube-scheduler";
@@ -34,11 +34,13 @@ public sealed class FullStoreTests : IAsyncLifetime, IDisposable
 
     private bool HasAlarm => _cluster.Members.Any(static member => member.V3.Quota.IsAlarmActive);
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
-
-    public void Dispose() => _log.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _cluster.DisposeAsync();
+        _log.Dispose();
+    }
 
     [Fact]
     public async Task The_alarm_ends_five_seconds_after_its_cause_under_another_leader()

@@ -26,14 +26,14 @@ public sealed class LongWorkTests : IAsyncLifetime
 
     private static RangeRequest All => new() { Key = First, RangeEnd = End, Serializable = true };
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _running = await RunningMember.StartAsync(
             new MemoryFileSystem(), new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true });
         _calls = new InProcessV3Api(_running.Member);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _release.TrySetResult();
         await _running.DisposeAsync();

@@ -13,7 +13,7 @@ using Member = Netcd.Server.Member;
 
 namespace Netcd.Api.V3.Tests.Calls;
 
-public sealed class PrefixQuotaTests : IAsyncLifetime, IDisposable
+public sealed class PrefixQuotaTests : IAsyncLifetime
 {
     private const int Quota = 20_000;
     private const string Limits = "prefix /a/ bytes=20000";
@@ -23,7 +23,7 @@ public sealed class PrefixQuotaTests : IAsyncLifetime, IDisposable
     private RunningCluster _cluster = null!; // Set before each test.
     private Member _member = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = RunningCluster.Create(options => options with
         {
@@ -44,9 +44,11 @@ public sealed class PrefixQuotaTests : IAsyncLifetime, IDisposable
         _member = await _cluster.LeaderAsync();
     }
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
-
-    public void Dispose() => _log.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _cluster.DisposeAsync();
+        _log.Dispose();
+    }
 
     [Fact]
     public async Task A_full_prefix_is_refused_alone_and_takes_writes_after_a_deletion_and_a_compaction()

@@ -27,9 +27,9 @@ public sealed class QuotaCallTests : IAsyncLifetime
 
     private InProcessV3Api Calls => new(_leader);
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
     public async Task Nested_puts_count_and_do_not_pass_the_alarm()

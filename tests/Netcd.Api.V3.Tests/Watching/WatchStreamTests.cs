@@ -21,14 +21,14 @@ public sealed class WatchStreamTests : IAsyncLifetime
     private RunningMember _running = null!; // Started before each test.
     private InProcessV3Api _calls = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _running = await RunningMember.StartAsync(
             new MemoryFileSystem(), new MemberOptions { Name = "default", DataDirectory = "/data", ServesV3 = true });
         _calls = new InProcessV3Api(_running.Member);
     }
 
-    public async Task DisposeAsync() => await _running.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _running.DisposeAsync();
 
     /// <summary>Progress is reported only when no watch is behind, so a progress response shows that the watch has caught up.</summary>
     [Fact]

@@ -11,7 +11,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Clients;
 
 /// <summary>Tests compatibility with the dotnet-etcd client package.</summary>
-public sealed class DotnetEtcdTests : IAsyncLifetime, IDisposable
+public sealed class DotnetEtcdTests : IAsyncLifetime
 {
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
@@ -19,19 +19,18 @@ public sealed class DotnetEtcdTests : IAsyncLifetime, IDisposable
     private V3Server _server = null!; // Started before the test.
     private EtcdClient _client = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _server = await V3Server.StartNetcdAsync(_directory.Child("data"), snapshotCount: 100, "--bcrypt-cost=4");
         _client = new EtcdClient(_server.ClientUrl);
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _client?.Dispose(); // Null if the server did not start.
         _server?.Dispose();
         _directory.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

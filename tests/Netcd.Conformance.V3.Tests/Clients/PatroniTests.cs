@@ -10,7 +10,7 @@ namespace Netcd.Conformance.V3.Tests.Clients;
 /// <summary>Tests Patroni's <c>etcd3</c> backend against a three-member netcd cluster, also as a user with one prefix.</summary>
 [SupportedOSPlatform("linux")]
 [Trait("Tier", "System")]
-public sealed class PatroniTests : IAsyncLifetime, IDisposable
+public sealed class PatroniTests : IAsyncLifetime
 {
     private const string Setting = "maximum_lag_on_failover";
     private const int SettingValue = 1_234_567;
@@ -19,19 +19,18 @@ public sealed class PatroniTests : IAsyncLifetime, IDisposable
     private readonly List<Patroni> _patronis = [];
     private readonly V3Cluster _cluster = new(electionMs: 1000);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         File.SetUnixFileMode(_directory.Path, (UnixFileMode)0b111_001_001); // The postgres user must traverse it to reach its data.
         await _cluster.StartAsync();
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _patronis.ForEach(static patroni => patroni.Dispose());
         _cluster.Dispose();
         _directory.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Theory]

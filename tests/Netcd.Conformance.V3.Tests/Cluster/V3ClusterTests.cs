@@ -6,7 +6,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Cluster;
 
 /// <summary>Tests that every member of a three-member cluster serves v3 clients the same way.</summary>
-public sealed class V3ClusterTests : IAsyncLifetime, IDisposable
+public sealed class V3ClusterTests : IAsyncLifetime
 {
     private const long Lease = 7;
     private const long LeaseSeconds = 600;
@@ -15,11 +15,13 @@ public sealed class V3ClusterTests : IAsyncLifetime, IDisposable
 
     private V3Server[] Members => _cluster.Members;
 
-    public Task InitializeAsync() => _cluster.StartAsync();
+    public async ValueTask InitializeAsync() => await _cluster.StartAsync();
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _cluster.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     [Fact]
     public async Task A_write_on_one_member_is_readable_on_the_others()

@@ -10,7 +10,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Concurrency;
 
 /// <summary>Tests locks and elections with etcdctl's client-side recipes, and with clients that give up on each transport.</summary>
-public sealed class LockClientTests : IAsyncLifetime, IDisposable
+public sealed class LockClientTests : IAsyncLifetime
 {
     private const string LockJson = """{"name":"bg==","lease":2}""";
 
@@ -24,7 +24,7 @@ public sealed class LockClientTests : IAsyncLifetime, IDisposable
 
     private Election.ElectionClient Elections => new(_channel);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _server = await V3Server.StartNetcdAsync(_folder.Child("data"), snapshotCount: 100);
         _channel = GrpcChannel.ForAddress(_server.ClientUrl);
@@ -32,13 +32,12 @@ public sealed class LockClientTests : IAsyncLifetime, IDisposable
         await _server.CallAsync(new LeaseGrantRequest { ID = 2, TTL = 1000 });
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _channel?.Dispose();
         _server?.Dispose();
         _folder.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

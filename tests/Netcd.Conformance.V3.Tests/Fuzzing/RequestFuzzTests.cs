@@ -8,7 +8,6 @@ using Netcd.TestKit;
 using Netcd.TestKit.Fuzzing;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
-using Xunit.Abstractions;
 
 namespace Netcd.Conformance.V3.Tests.Fuzzing;
 

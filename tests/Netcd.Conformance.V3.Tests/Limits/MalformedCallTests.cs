@@ -8,7 +8,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Limits;
 
 /// <summary>A call that cannot be executed gets a status with the reason, and leaves no log entry.</summary>
-public sealed class MalformedCallTests : IAsyncLifetime, IDisposable
+public sealed class MalformedCallTests : IAsyncLifetime
 {
     private const string Put = "/etcdserverpb.KV/Put";
     private const string Malformed = "200 13 grpc: error unmarshalling request: ";
@@ -18,15 +18,14 @@ public sealed class MalformedCallTests : IAsyncLifetime, IDisposable
     private readonly TemporaryDirectory _directory = new();
     private V3Server _server = null!; // Started before each test.
 
-    public async Task InitializeAsync() =>
+    public async ValueTask InitializeAsync() =>
         _server = await V3Server.StartNetcdAsync(_directory.Child("data"), snapshotCount: 1000, "--cors", "http://good.example:80");
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _server?.Dispose();
         _directory.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

@@ -11,7 +11,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Conformance.V3.Tests.Limits;
 
 /// <summary>A member with 100 MiB of heap, and clients that ask for several times as much before any of them reads.</summary>
-public sealed class ManyReadersTests : IAsyncLifetime, IDisposable
+public sealed class ManyReadersTests : IAsyncLifetime
 {
     private const int Readers = 120;
 
@@ -23,7 +23,7 @@ public sealed class ManyReadersTests : IAsyncLifetime, IDisposable
     private ServerProcess _process = null!; // These two are set before each test.
     private GrpcChannel _channel = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _process = await ServerProcess.StartAsync(ServerProgram.Netcd(typeof(ManyReadersTests).Assembly), new ServerOptions
         {
@@ -36,13 +36,12 @@ public sealed class ManyReadersTests : IAsyncLifetime, IDisposable
         await PutAsync(OldValue);
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _channel.Dispose();
         _process.Dispose();
         _directory.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Theory]

@@ -11,7 +11,7 @@ using SortTarget = Netcd.Api.V3.Messages.RangeRequest.Types.SortTarget;
 namespace Netcd.Conformance.V3.Tests.Ranges;
 
 /// <summary>Tests <c>KV.RangeStream</c>. No etcd at hand has it, so <c>Range</c> is the reference.</summary>
-public sealed class RangeStreamTests : IAsyncLifetime, IDisposable
+public sealed class RangeStreamTests : IAsyncLifetime
 {
     private const int PartBytesMax = 100_000;
     private const int LargeKeys = 200; // Of 40 kB: far more than the windows and buffers between the server and a client.
@@ -20,20 +20,19 @@ public sealed class RangeStreamTests : IAsyncLifetime, IDisposable
     private V3Caller _server = null!;
     private GrpcChannel _channel = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         string[] flags = ["--max-request-bytes", $"{PartBytesMax}", "--bcrypt-cost", "4", "--audit-log", _directory.Child("audit")];
         _server = new(await ServerProcess.StartAsync(V3Caller.Netcd, new() { DataDir = _directory.Child("data"), Extra = flags }));
         _channel = GrpcChannel.ForAddress(_server.ClientUrl, new GrpcChannelOptions { MaxReceiveMessageSize = null });
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _channel.Dispose();
         _server.Dispose();
         _directory.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

@@ -3,7 +3,6 @@ using Netcd.Api.V3.Messages;
 using Netcd.Conformance.V3.Tests.SideBySide;
 using Netcd.TestKit;
 using Netcd.TestKit.Processes;
-using Xunit.Abstractions;
 using static Netcd.Conformance.V3.Tests.Users.AuthRequests;
 
 namespace Netcd.Conformance.V3.Tests.Users;
@@ -19,7 +18,7 @@ namespace Netcd.Conformance.V3.Tests.Users;
 /// <item>A user that is added with a hash alone has that password. In etcd, its password is empty.</item>
 /// </list>
 /// </remarks>
-public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifetime, IDisposable
+public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly string[] Denials = ["permission denied", "user name is empty", "invalid auth token"];
 
@@ -31,7 +30,7 @@ public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifeti
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, LongRun.Choose(inCi: 1, inLongRun: 40))];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var starting = V3Caller.StartAsync(ServerProgram.Etcd35, _directory.Child("etcd"));
         _netcd = await V3Caller.StartAsync(V3Caller.Netcd, _directory.Child("netcd"));
@@ -39,13 +38,12 @@ public sealed class AuthComparisonTests(ITestOutputHelper output) : IAsyncLifeti
         _comparesDenials = await ServerProgram.IsEtcd35StrictAsync();
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _etcd?.Dispose(); // Null if it did not start.
         _netcd?.Dispose();
         _directory.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Theory]

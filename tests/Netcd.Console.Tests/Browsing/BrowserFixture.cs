@@ -17,7 +17,7 @@ public sealed class BrowserFixture : IAsyncLifetime
     private IBrowserContext? _sharedContext;
     private ConsoleCluster? _cluster;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Assertions.SetDefaultExpectTimeout(TimeoutMs);
         _playwright = await Playwright.CreateAsync();
@@ -29,7 +29,7 @@ public sealed class BrowserFixture : IAsyncLifetime
         });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await (_chromium?.CloseAsync() ?? Task.CompletedTask);
         _playwright?.Dispose();

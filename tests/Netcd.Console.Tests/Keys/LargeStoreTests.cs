@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Microsoft.Playwright;
 using Netcd.Console.Tests.Browsing;
 using Netcd.TestKit;
-using Xunit.Abstractions;
 using static Microsoft.Playwright.Assertions;
 
 namespace Netcd.Console.Tests.Keys;

@@ -3,7 +3,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Console.Tests.Serving;
 
 /// <summary>A member that serves the console on both its own port and the client port. Tests only read from it.</summary>
-public sealed class ConsoleServer : IAsyncLifetime, IDisposable
+public sealed class ConsoleServer : IAsyncLifetime
 {
     private readonly TemporaryDirectory _directory = new();
     private ServerProcess? _process;
@@ -12,7 +12,7 @@ public sealed class ConsoleServer : IAsyncLifetime, IDisposable
 
     public ServerProcess Process => _process ?? throw new InvalidOperationException("It is started before the first test.");
 
-    public async Task InitializeAsync() => _process = await ServerProcess.StartAsync(
+    public async ValueTask InitializeAsync() => _process = await ServerProcess.StartAsync(
         ServerProgram.Netcd(typeof(ConsoleServer).Assembly),
         new ServerOptions
         {
@@ -21,11 +21,10 @@ public sealed class ConsoleServer : IAsyncLifetime, IDisposable
                 "127.0.0.1,store.example"],
         });
 
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _process?.Dispose();
         _directory.Dispose();
+        return ValueTask.CompletedTask;
     }
-
-    Task IAsyncLifetime.DisposeAsync() => Task.CompletedTask;
 }

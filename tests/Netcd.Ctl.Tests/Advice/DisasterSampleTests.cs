@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using Netcd.Simulation.Disasters;
-using Xunit.Abstractions;
 
 namespace Netcd.Ctl.Tests.Advice;
 

@@ -21,7 +21,7 @@ public sealed class AzuriteFixture : IAsyncLifetime
 
     public BlobContainerClient Client => new(ConnectionString, Container);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Installed.ThrowIfOnlySdk("Azurite");
         var program = Path.Combine(SourceTree.Root, "eng/azurite/node_modules/.bin/azurite-blob");
@@ -38,7 +38,7 @@ public sealed class AzuriteFixture : IAsyncLifetime
         await Client.CreateAsync();
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _azurite?.Dispose();
         return Task.CompletedTask;

@@ -67,14 +67,14 @@ public sealed class V3LoginTests(V3LoginTests.Member member) : IClassFixture<V3L
         Assert.DoesNotContain("require TLS", process.Errors, StringComparison.Ordinal);
     }
 
-    public sealed class Member : IAsyncLifetime, IDisposable
+    public sealed class Member : IAsyncLifetime
     {
         private readonly CertificateFolder _files = new();
         private ServerProcess _server = null!; // Set before the first test.
 
         public string CertificateFlags => $"--cert {_files.Good.CertFile} --key {_files.Good.KeyFile}";
 
-        public async Task InitializeAsync()
+        public async ValueTask InitializeAsync()
         {
             var options = new ServerOptions { DataDir = _files.Child("data"), SecureClientPort = FreePorts.Take() };
             _server = await ServerProcess.StartAsync(ServerProgram.Netcd(typeof(Member).Assembly), options with
@@ -92,12 +92,11 @@ public sealed class V3LoginTests(V3LoginTests.Member member) : IClassFixture<V3L
             }
         }
 
-        public Task DisposeAsync() => Task.CompletedTask;
-
-        public void Dispose()
+        public ValueTask DisposeAsync()
         {
             _server?.Dispose();
             _files.Dispose();
+            return ValueTask.CompletedTask;
         }
 
         internal Task<CtlResult> RunAsync(string line) => Netcdctl.RunAtAsync(_server.Options.ClientUrl, line.Split(' '));

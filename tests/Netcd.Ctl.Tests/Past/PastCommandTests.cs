@@ -225,7 +225,7 @@ public sealed class PastCommandTests(PastCommandTests.Afternoon past) : IClassFi
 
         public string Evening { get; private set; } = "";
 
-        public async Task InitializeAsync()
+        public async ValueTask InitializeAsync()
         {
             await Cluster.StartAsync(SourceKind.Backup);
             await Cluster.Member.PutAsync("/app/motd", "hello");
@@ -268,7 +268,7 @@ public sealed class PastCommandTests(PastCommandTests.Afternoon past) : IClassFi
                 (2, "spec", new Manifest((900, "", "later"))));
         }
 
-        public Task DisposeAsync()
+        public ValueTask DisposeAsync()
         {
             Cluster.Dispose();
             return Task.CompletedTask;

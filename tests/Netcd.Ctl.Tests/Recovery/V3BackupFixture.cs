@@ -3,7 +3,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Recovery;
 
 /// <summary>A shared fixture: the data directory of a netcd with v2 and v3 keys, and the copies taken while it ran.</summary>
-public sealed class V3BackupFixture : IAsyncLifetime, IDisposable
+public sealed class V3BackupFixture : IAsyncLifetime
 {
     private readonly TemporaryDirectory _directory = new();
 
@@ -19,7 +19,7 @@ public sealed class V3BackupFixture : IAsyncLifetime, IDisposable
     /// <summary>The member's v3 state, as returned by <see cref="ReadAsync"/>.</summary>
     public string Keys { get; private set; } = "";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var options = new ServerOptions { DataDir = Data, SnapshotCount = 6 };
         using var server = await StartAsync(options);
@@ -43,9 +43,11 @@ public sealed class V3BackupFixture : IAsyncLifetime, IDisposable
         await server.KillAsync();
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _directory.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _directory.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     /// <summary>Reads all keys, the lease ID, and etcd's hash of all revisions.</summary>
     public static async Task<string> ReadAsync(ServerOptions server) =>

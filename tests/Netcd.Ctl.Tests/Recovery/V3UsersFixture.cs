@@ -4,7 +4,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.Recovery;
 
 /// <summary>The data directory of a netcd that has v3 users but never had a key, and the copies taken while it ran.</summary>
-public sealed class V3UsersFixture : IAsyncLifetime, IDisposable
+public sealed class V3UsersFixture : IAsyncLifetime
 {
     public const string RootPassword = "root-secret";
     public const string UserPassword = "ann-secret";
@@ -24,7 +24,7 @@ public sealed class V3UsersFixture : IAsyncLifetime, IDisposable
 
     public string Metrics { get; private set; } = "";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var options = new ServerOptions { DataDir = Data, Extra = ["--bcrypt-cost=4"] };
         using (var first = await V3BackupFixture.StartAsync(options))
@@ -50,7 +50,9 @@ public sealed class V3UsersFixture : IAsyncLifetime, IDisposable
         await server.KillAsync();
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _directory.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _directory.Dispose();
+        return ValueTask.CompletedTask;
+    }
 }

@@ -8,14 +8,14 @@ namespace Netcd.Ctl.Tests.Subtrees;
 
 /// <summary>Tests <c>export</c>, <c>import</c>, <c>copy</c> and <c>ls --tree</c> against a server.</summary>
 [Trait("Tier", "Integration")]
-public sealed class SubtreeCommandTests : IAsyncLifetime, IDisposable
+public sealed class SubtreeCommandTests : IAsyncLifetime
 {
     private readonly TemporaryDirectory _directory = new();
     private ServerProcess? _server;
 
     private string Url => _server!.Options.ClientUrl;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _server = await StartAsync("data");
         await SetAsync("/app/name", "x\r\ny");
@@ -24,12 +24,11 @@ public sealed class SubtreeCommandTests : IAsyncLifetime, IDisposable
         await Netcdctl.RunAtAsync(Url, "mkdir", "/app/empty");
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _server?.Dispose();
         _directory.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Theory]

@@ -5,7 +5,7 @@ namespace Netcd.Ctl.Tests.Terminals;
 
 /// <summary>Tests netcdctl in scripts: pipes, redirections, and what other processes can see of it.</summary>
 [Trait("Tier", "Integration")]
-public sealed class PipeTests : IAsyncLifetime, IDisposable
+public sealed class PipeTests : IAsyncLifetime
 {
     private readonly TemporaryDirectory _directory = new();
     private ServerProcess? _server;
@@ -14,15 +14,14 @@ public sealed class PipeTests : IAsyncLifetime, IDisposable
 
     private string Ctl => $"netcdctl {string.Join(' ', Netcdctl.TimeoutFlags)} --endpoints {Url}";
 
-    public async Task InitializeAsync() => _server = await ServerProcess.StartAsync(
+    public async ValueTask InitializeAsync() => _server = await ServerProcess.StartAsync(
         ServerProgram.Netcd(typeof(PipeTests).Assembly), new ServerOptions { DataDir = _directory.Child("data") });
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _server?.Dispose();
         _directory.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

@@ -4,7 +4,7 @@ namespace Netcd.Ctl.Tests.Terminals;
 
 /// <summary>Tests the behavior that netcdctl has on a terminal but not in a pipe.</summary>
 [Trait("Tier", "Integration")]
-public sealed class TerminalTests : IAsyncLifetime, IDisposable
+public sealed class TerminalTests : IAsyncLifetime
 {
     private const string Escape = "\u001b[";
 
@@ -17,15 +17,14 @@ public sealed class TerminalTests : IAsyncLifetime, IDisposable
 
     private string Ctl => $"netcdctl {TimeoutFlags} --endpoints {Url}";
 
-    public async Task InitializeAsync() => _server = await ServerProcess.StartAsync(
+    public async ValueTask InitializeAsync() => _server = await ServerProcess.StartAsync(
         ServerProgram.Netcd(typeof(TerminalTests).Assembly), new ServerOptions { DataDir = _directory.Child("data") });
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _server?.Dispose();
         _directory.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

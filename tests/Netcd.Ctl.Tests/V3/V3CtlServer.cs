@@ -5,7 +5,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Ctl.Tests.V3;
 
 /// <summary>One netcd for all tests of a class.</summary>
-public sealed class V3CtlServer : IAsyncLifetime, IDisposable
+public sealed class V3CtlServer : IAsyncLifetime
 {
     private readonly TemporaryDirectory _directory = new();
     private readonly int _port = FreePorts.Take();
@@ -18,16 +18,15 @@ public sealed class V3CtlServer : IAsyncLifetime, IDisposable
 
     public NetcdV3Client Client { get; }
 
-    public async Task InitializeAsync() => _process = await ServerProcess.StartAsync(
+    public async ValueTask InitializeAsync() => _process = await ServerProcess.StartAsync(
         ServerProgram.Netcd(typeof(V3CtlServer).Assembly), new ServerOptions { DataDir = _directory.Child("data"), ClientPort = _port });
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         Client.Dispose();
         _process?.Dispose();
         _directory.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     /// <summary>Runs a line that starts with variables, if any, and the program's name.</summary>

@@ -6,7 +6,6 @@ using Netcd.EndToEnd.Tests.Documents;
 using Netcd.EndToEnd.Tests.Faults;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Alerts;
 
@@ -51,10 +50,11 @@ public abstract class AlertDrill(ITestOutputHelper output) : IAsyncLifetime
     /// <summary>Further variables of the runbook's commands.</summary>
     protected Dictionary<string, string> Variables { get; } = [];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public virtual async ValueTask DisposeAsync()
     {
+        GC.SuppressFinalize(this);
         using (_cluster)
         using (_prometheus)
         {

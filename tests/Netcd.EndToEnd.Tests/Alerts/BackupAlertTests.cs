@@ -2,12 +2,11 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Disks;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Alerts;
 
 [Trait("Tier", "Release")]
-public sealed class BackupAlertTests(ITestOutputHelper output) : AlertDrill(output), IDisposable
+public sealed class BackupAlertTests(ITestOutputHelper output) : AlertDrill(output)
 {
     private readonly MountedDisk _store = new(megabytes: 64);
 
@@ -159,7 +158,13 @@ public sealed class BackupAlertTests(ITestOutputHelper output) : AlertDrill(outp
         await FixAsync(RunFixesAsync);
     }
 
-    public void Dispose() => _store.Dispose();
+    public override async ValueTask DisposeAsync()
+    {
+        using (_store)
+        {
+            await base.DisposeAsync();
+        }
+    }
 
     private async Task StartAndFillStoreAsync([CallerMemberName] string alert = "")
     {

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Netcd.EndToEnd.Tests.Faults;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.RawHttp;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Alerts;
 

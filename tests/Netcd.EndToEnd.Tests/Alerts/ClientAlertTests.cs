@@ -1,7 +1,6 @@
 using Netcd.EndToEnd.Tests.Faults;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.RawHttp;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Alerts;
 

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Netcd.EndToEnd.Tests.Faults;
 using Netcd.TestKit.Processes;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Alerts;
 

@@ -2,7 +2,6 @@ using Netcd.EndToEnd.Tests.Faults;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Disks;
 using Netcd.TestKit.Processes;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Alerts;
 

@@ -1,6 +1,5 @@
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Disks;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Alerts;
 

@@ -7,7 +7,7 @@ namespace Netcd.EndToEnd.Tests.Auth;
 
 /// <summary>Tests that a password stays in memory no longer than its request.</summary>
 /// <remarks>Each request uses a unique password, so a match identifies the request that leaked it.</remarks>
-public sealed class PasswordMemoryTests : IAsyncLifetime, IDisposable
+public sealed class PasswordMemoryTests : IAsyncLifetime
 {
     private const string Users = "/v2/auth/users/";
     private const string Root = "R00t-set-by-put";
@@ -16,15 +16,14 @@ public sealed class PasswordMemoryTests : IAsyncLifetime, IDisposable
     private readonly HashSet<(string User, string Password)> _sent = [("root", Root)];
     private ServerProcess _server = null!;
 
-    public async Task InitializeAsync() =>
+    public async ValueTask InitializeAsync() =>
         _server = await ServerProcess.StartAsync(TestServers.Netcd, new ServerOptions { DataDir = _directory.Path });
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _server.Dispose();
         _directory.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

@@ -10,7 +10,6 @@ using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Disks;
 using Netcd.TestKit.Network;
 using Netcd.TestKit.Processes;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Backup;
 

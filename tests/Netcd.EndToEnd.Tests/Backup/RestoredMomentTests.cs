@@ -7,7 +7,6 @@ using Netcd.TestKit;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
-using Xunit.Abstractions;
 using static Netcd.EndToEnd.Tests.Backup.BackupUnderTest;
 
 namespace Netcd.EndToEnd.Tests.Backup;

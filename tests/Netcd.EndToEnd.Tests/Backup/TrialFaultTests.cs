@@ -7,7 +7,6 @@ using Netcd.EndToEnd.Tests.Trial;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Disks;
 using Netcd.TestKit.Processes;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Backup;
 

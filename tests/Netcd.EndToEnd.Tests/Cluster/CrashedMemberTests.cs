@@ -1,7 +1,6 @@
 using Netcd.EndToEnd.Tests.Cluster.Recording;
 using Netcd.TestKit;
 using Netcd.TestKit.Clusters;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Cluster;
 

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Cluster;
 
@@ -19,10 +18,10 @@ public sealed class InvalidPeerTests(ITestOutputHelper output) : IAsyncLifetime
 
     private ProcessCluster Cluster => _running ?? throw new InvalidOperationException("The cluster is not started yet.");
 
-    public async Task InitializeAsync() =>
+    public async ValueTask InitializeAsync() =>
         _running = await ProcessCluster.StartAsync(ProcessClusterOptions.Of(TestServers.Netcd, members: 3));
 
-    public async Task DisposeAsync() => await Cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Cluster.DisposeAsync();
 
     [Fact]
     public async Task A_member_of_another_cluster_is_refused_and_both_sides_log_why()

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Netcd.EndToEnd.Tests.Cluster.Recording;
 using Netcd.TestKit.Clusters;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Cluster;
 

@@ -2,7 +2,6 @@ using Netcd.EndToEnd.Tests.Cluster.Recording;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Cluster;
 

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Faults;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Faults;
 

@@ -8,7 +8,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.Tls;
 
 /// <summary>Clients that use HTTP/2 over TLS for more than gRPC.</summary>
-public sealed class Http2OverTlsTests : IAsyncLifetime, IDisposable
+public sealed class Http2OverTlsTests : IAsyncLifetime
 {
     private readonly CertificateFolder _tls = new();
     private readonly int _port = FreePorts.Take();
@@ -16,7 +16,7 @@ public sealed class Http2OverTlsTests : IAsyncLifetime, IDisposable
 
     private string Url => $"https://127.0.0.1:{_port}";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var own = _tls.Authority.Issue("server");
         _server = await ServerProcess.StartAsync(TestServers.Netcd, new ServerOptions
@@ -27,12 +27,11 @@ public sealed class Http2OverTlsTests : IAsyncLifetime, IDisposable
         });
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _server?.Dispose();
         _tls.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

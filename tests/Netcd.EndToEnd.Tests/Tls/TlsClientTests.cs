@@ -7,7 +7,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.EndToEnd.Tests.Tls;
 
 /// <summary>Common clients over HTTPS, on a server that also serves HTTP.</summary>
-public sealed class TlsClientTests : IAsyncLifetime, IDisposable
+public sealed class TlsClientTests : IAsyncLifetime
 {
     private readonly CertificateFolder _tls = new();
     private readonly int _port = FreePorts.Take();
@@ -17,7 +17,7 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
 
     private string Url => $"https://127.0.0.1:{_port}";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var own = _tls.Authority.Issue("server");
         _server = await ServerProcess.StartAsync(TestServers.Netcd, new ServerOptions
@@ -32,12 +32,11 @@ public sealed class TlsClientTests : IAsyncLifetime, IDisposable
         });
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _server?.Dispose();
         _tls.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

@@ -43,7 +43,7 @@ public sealed class WeakCertificateTests(WeakCertificateTests.Servers servers) :
     }
 
     /// <summary>An etcd and a netcd that trust two CAs.</summary>
-    public sealed class Servers : IAsyncLifetime, IDisposable
+    public sealed class Servers : IAsyncLifetime
     {
         private readonly CertificateFolder _directory = new();
         private readonly TestAuthority _ecdsa;
@@ -61,7 +61,7 @@ public sealed class WeakCertificateTests(WeakCertificateTests.Servers servers) :
 
         public TestAuthority Authority(string name) => name == "rsa" ? _rsa : _ecdsa;
 
-        public async Task InitializeAsync()
+        public async ValueTask InitializeAsync()
         {
             var own = _ecdsa.Issue("server");
             var authorities = _directory.Child("authorities.pem");
@@ -83,12 +83,11 @@ public sealed class WeakCertificateTests(WeakCertificateTests.Servers servers) :
             }
         }
 
-        public Task DisposeAsync() => Task.CompletedTask;
-
-        public void Dispose()
+        public ValueTask DisposeAsync()
         {
             _running.ForEach(server => server.Dispose());
             _directory.Dispose();
+            return ValueTask.CompletedTask;
         }
     }
 }

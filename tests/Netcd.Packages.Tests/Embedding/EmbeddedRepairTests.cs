@@ -6,7 +6,7 @@ using Netcd.TestKit.Processes;
 namespace Netcd.Packages.Tests.Embedding;
 
 /// <summary>A damaged member repairs itself, or tells its program why it cannot.</summary>
-public sealed class EmbeddedRepairTests : IAsyncLifetime, IDisposable
+public sealed class EmbeddedRepairTests : IAsyncLifetime
 {
     private const string Value = "<precious>";
 
@@ -18,11 +18,13 @@ public sealed class EmbeddedRepairTests : IAsyncLifetime, IDisposable
 
     private string Segment => Directory.GetFiles(Path.Combine(_options[0].DataDirectory, "member", "wal"), "*.wal").Single();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => Task.WhenAll(_members.Select(static member => member.DisposeAsync().AsTask()));
-
-    public void Dispose() => _directory.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(_members.Select(static member => member.DisposeAsync().AsTask()));
+        _directory.Dispose();
+    }
 
     [Fact]
     public async Task A_running_member_mends_a_value()

@@ -24,7 +24,7 @@ public sealed class LargeDeletionTests : IAsyncLifetime
 
     private IEnumerable<Member> Followers => _cluster.Members.Where(member => member != _leader);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true }, "a", "b", "c");
         _cluster.Network.Status = MemoryNetwork.NetcdStatus;
@@ -41,7 +41,7 @@ public sealed class LargeDeletionTests : IAsyncLifetime
         }
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _slow.ForEach(static store => store.Dispose());
         await _cluster.DisposeAsync();

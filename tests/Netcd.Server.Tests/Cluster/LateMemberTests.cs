@@ -8,7 +8,7 @@ using Netcd.Wire;
 namespace Netcd.Server.Tests.Cluster;
 
 /// <summary>A new cluster of three whose third member starts late. Its status makes it stand in for another program.</summary>
-public sealed class LateMemberTests : IAsyncLifetime, IDisposable
+public sealed class LateMemberTests : IAsyncLifetime
 {
     private const string Current = """{"v3Revision":1,"historyId":"0-0"}""";
     private const string SkippingV3 = """{"historyId":"0-0"}""";
@@ -33,11 +33,13 @@ public sealed class LateMemberTests : IAsyncLifetime, IDisposable
         _cluster.Network.Status = Encoding.ASCII.GetBytes(Current);
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
-
-    public void Dispose() => _log.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _cluster.DisposeAsync();
+        _log.Dispose();
+    }
 
     [Theory]
     [InlineData(Current)]

@@ -14,7 +14,7 @@ using Netcd.Wire;
 namespace Netcd.Server.Tests.Cluster;
 
 /// <summary>Clusters of version 3.6 and 3.7. A netcd that responds as an etcd stands in for one, and what it is sent is checked.</summary>
-public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
+public sealed class NewerVersionTests : IAsyncLifetime
 {
     private const int TicksUntilProbed = 105;
 
@@ -22,11 +22,13 @@ public sealed class NewerVersionTests : IAsyncLifetime, IDisposable
     private readonly ConcurrentDictionary<string, string> _etcds = new(); // The releases, by peer URL.
     private RunningCluster _cluster = null!; // Each test bootstraps it.
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
-
-    public void Dispose() => _log.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _cluster.DisposeAsync();
+        _log.Dispose();
+    }
 
     [Fact]
     public async Task A_netcd_follows_an_upgrade_once_all_etcds_have_it()

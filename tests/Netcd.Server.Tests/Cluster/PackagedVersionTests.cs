@@ -8,7 +8,7 @@ using Netcd.TestKit.Network;
 namespace Netcd.Server.Tests.Cluster;
 
 /// <summary>The cluster version under members that run drop-in packages for an etcd release.</summary>
-public sealed class PackagedVersionTests : IAsyncLifetime, IDisposable
+public sealed class PackagedVersionTests : IAsyncLifetime
 {
     /// <summary>More than two polls of the leader.</summary>
     private const int TicksUntilPolled = 105;
@@ -19,11 +19,13 @@ public sealed class PackagedVersionTests : IAsyncLifetime, IDisposable
     private readonly HashSet<string> _etcds = []; // The peer URLs of the members that respond as etcds.
     private RunningCluster _cluster = null!; // Each test bootstraps it.
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
-
-    public void Dispose() => _log.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _cluster.DisposeAsync();
+        _log.Dispose();
+    }
 
     [Theory]
     [InlineData(5, 6)]

@@ -13,13 +13,13 @@ public sealed class PeerProbeTests : IAsyncLifetime
 
     private RunningCluster _cluster = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await V3ReplicationTests.BootstrapAsync(CompactionRule.KeepAll, "a", "b", "c");
         await _cluster.TickAsync(TicksUntilProbed);
     }
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
     public async Task It_succeeds_with_a_member_down_even_after_the_others_restart()

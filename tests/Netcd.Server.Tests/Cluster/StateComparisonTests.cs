@@ -11,7 +11,7 @@ using Netcd.Wire;
 namespace Netcd.Server.Tests.Cluster;
 
 /// <summary>Netcds compare themselves without a flag.</summary>
-public sealed class StateComparisonTests : IAsyncLifetime, IDisposable
+public sealed class StateComparisonTests : IAsyncLifetime
 {
     private const int TicksPerRound = 210;
 
@@ -20,7 +20,7 @@ public sealed class StateComparisonTests : IAsyncLifetime, IDisposable
     private readonly RecordingLog _log = new();
     private RunningCluster _cluster = null!; // Bootstrapped before each test.
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = RunningCluster.Create(
             static options => options with { ServesV3 = true, InitialCluster = [.. Names.Select(RunningCluster.InitialMemberOf)] });
@@ -30,9 +30,11 @@ public sealed class StateComparisonTests : IAsyncLifetime, IDisposable
         await _cluster.PublishedAsync();
     }
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
-
-    public void Dispose() => _log.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _cluster.DisposeAsync();
+        _log.Dispose();
+    }
 
     [Fact]
     public async Task Other_roles_are_reported_without_an_alarm_until_they_are_the_same()

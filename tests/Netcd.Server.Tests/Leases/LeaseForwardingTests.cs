@@ -20,7 +20,7 @@ public sealed class LeaseForwardingTests : IAsyncLifetime
     private Member _leader = null!;
     private Member _follower = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await RunningCluster.BootstrapAsync(static options => options with { ServesV3 = true }, "a", "b", "c");
         _cluster.Network.Status = MemoryNetwork.NetcdStatus;
@@ -35,7 +35,7 @@ public sealed class LeaseForwardingTests : IAsyncLifetime
         })));
     }
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
     public async Task Each_follower_connects_once_to_each_new_leader_before_any_renewal()

@@ -1,39 +1,35 @@
 using System.Reflection;
-using Xunit.Abstractions;
 using Xunit.Sdk;
+using Xunit.v3;
+
+[assembly: TestFramework(typeof(Netcd.Server.Tests.Running.LoopTestFramework))]
 
 namespace Netcd.Server.Tests.Running;
 
 /// <summary>Runs each test class in a <see cref="MemberLoop"/>, unless it has <c>[Trait("Threads", "Real")]</c>.</summary>
-public sealed class LoopTestFramework(IMessageSink diagnostics) : XunitTestFramework(diagnostics)
+public sealed class LoopTestFramework : XunitTestFramework
 {
-    protected override ITestFrameworkExecutor CreateExecutor(AssemblyName assemblyName) =>
-        new Executor(assemblyName, SourceInformationProvider, DiagnosticMessageSink);
+    protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) =>
+        new Executor(new XunitTestAssembly(assembly, configFilePath: null));
 
-    private sealed class Executor(AssemblyName name, ISourceInformationProvider sources, IMessageSink diagnostics)
-        : XunitTestFrameworkExecutor(name, sources, diagnostics)
+    private sealed class Executor(IXunitTestAssembly assembly) : XunitTestFrameworkExecutor(assembly)
     {
-        protected override async void RunTestCases(
-            IEnumerable<IXunitTestCase> testCases, IMessageSink executionMessageSink, ITestFrameworkExecutionOptions executionOptions)
-        {
-            using var runner = new Runner(TestAssembly, testCases, DiagnosticMessageSink, executionMessageSink, executionOptions);
-            await runner.RunAsync();
-        }
+        public override async ValueTask RunTestCases(
+            IReadOnlyCollection<IXunitTestCase> testCases, IMessageSink executionMessageSink,
+            ITestFrameworkExecutionOptions executionOptions, CancellationToken cancellationToken) =>
+            await new Runner().Run(TestAssembly, testCases, executionMessageSink, executionOptions, cancellationToken);
     }
 
-    private sealed class Runner(
-        ITestAssembly assembly, IEnumerable<IXunitTestCase> cases, IMessageSink diagnostics, IMessageSink results,
-        ITestFrameworkExecutionOptions options) : XunitTestAssemblyRunner(assembly, cases, diagnostics, results, options)
+    private sealed class Runner : XunitTestAssemblyRunner
     {
-        protected override Task<RunSummary> RunTestCollectionAsync(
-            IMessageBus messageBus, ITestCollection testCollection, IEnumerable<IXunitTestCase> testCases,
-            CancellationTokenSource cancellationTokenSource)
+        protected override async ValueTask<RunSummary> RunTestCollection(
+            XunitTestAssemblyRunnerContext ctxt, IXunitTestCollection testCollection, IReadOnlyCollection<IXunitTestCase> testCases)
         {
-            return testCases.Any(static test => test.Traits.ContainsKey("Threads"))
+            return await (testCases.Any(static test => test.Traits.ContainsKey("Threads"))
                 ? StartAsync()
-                : new MemberLoop().RunAsync(StartAsync);
+                : new MemberLoop().RunAsync(StartAsync));
 
-            Task<RunSummary> StartAsync() => base.RunTestCollectionAsync(messageBus, testCollection, testCases, cancellationTokenSource);
+            Task<RunSummary> StartAsync() => base.RunTestCollection(ctxt, testCollection, testCases).AsTask();
         }
     }
 }

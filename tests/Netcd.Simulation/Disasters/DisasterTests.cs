@@ -1,5 +1,4 @@
 using Netcd.TestKit;
-using Xunit.Abstractions;
 
 namespace Netcd.Simulation.Disasters;
 

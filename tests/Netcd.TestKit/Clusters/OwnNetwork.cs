@@ -20,14 +20,13 @@ public static class OwnNetwork
             [
                 "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c",
                 "mkdir -p /run/netns && mount -t tmpfs tmpfs /run/netns && /usr/sbin/ip link set lo up && \"$@\"", "sh",
-                "dotnet", "vstest", tests.Assembly.Location, $"--TestCaseFilter:FullyQualifiedName={tests.FullName}.{test}",
-                "--logger:console;verbosity=detailed",
+                "dotnet", tests.Assembly.Location, "-method", $"{tests.FullName}.{test}", "-showLiveOutput", "-noColor",
             ],
-            new Dictionary<string, string> { [Variable] = "1", ["DOTNET_CLI_UI_LANGUAGE"] = "en" });
+            new Dictionary<string, string> { [Variable] = "1" });
         await Poll.UntilAsync($"{test} ends", () => Task.FromResult(host.HasExited ? host : null), () => host.Output, 60 * Poll.Deadline);
 
         Assert.True(await host.WaitForExitAsync() == 0, host.Output + host.Errors);
-        Assert.Contains($"Passed {tests.FullName}.{test}", host.Output, StringComparison.Ordinal); // No match would succeed too.
+        Assert.Contains("Total: 1, Errors: 0, Failed: 0, Skipped: 0", host.Output, StringComparison.Ordinal); // No match would succeed too.
         return host.Output;
     }
 }

@@ -9,7 +9,6 @@ using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
 using Netcd.TestKit.Processes;
 using Netcd.Tests.Proxying;
-using Xunit.Abstractions;
 
 namespace Netcd.Tests.Leaks;
 
@@ -21,7 +20,7 @@ namespace Netcd.Tests.Leaks;
 [Collection(nameof(LeakTests))]
 [CollectionDefinition(nameof(LeakTests), DisableParallelization = true)]
 [Trait("Tier", "Integration")]
-public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsyncDisposable
+public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime
 {
     /// <summary>How many calls of a kind are open at once. A leak of one path shows this many times in a round.</summary>
     private const int Copies = 8;
@@ -53,7 +52,7 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsync
         Drop,
     }
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _member.StartAsync();
         for (var lease = 1; lease <= Copies + 1; lease++)
@@ -70,8 +69,6 @@ public sealed class LeakTests(ITestOutputHelper output) : IAsyncLifetime, IAsync
         // A member starts its HTTP/2 server on first use, with a thread.
         await RunGrpcAsync(Many("Health/Check", _ => "{}") with { StaysOpen = false }, Ending.Cancel);
     }
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     public async ValueTask DisposeAsync()
     {

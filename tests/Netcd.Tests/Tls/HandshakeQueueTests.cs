@@ -9,7 +9,7 @@ using Netcd.TestKit.Time;
 namespace Netcd.Tests.Tls;
 
 /// <summary>The test runs each step of the server's handshakes itself, as a member that is short of CPU would.</summary>
-public sealed class HandshakeQueueTests : IAsyncLifetime, IDisposable
+public sealed class HandshakeQueueTests : IAsyncLifetime
 {
     private readonly CertificateFolder _tls = new();
     private readonly TestClock _clock = new(DateTimeOffset.UtcNow);
@@ -22,17 +22,16 @@ public sealed class HandshakeQueueTests : IAsyncLifetime, IDisposable
 
     private TlsHost Host => _host ?? throw new InvalidOperationException("It was never started.");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var server = _tls.Authority.Issue("server");
         _host = await TlsHost.StartAsync(
             TestSettings.FromFlags("--cert-file", server.CertFile, "--key-file", server.KeyFile).ClientTls, _clock, _queue);
     }
 
-    public async Task DisposeAsync() => await Host.DisposeAsync();
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await Host.DisposeAsync();
         _clients.ForEach(static client => client.Socket.Dispose());
         _tls.Dispose();
     }

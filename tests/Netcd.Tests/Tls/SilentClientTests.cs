@@ -7,7 +7,7 @@ using Netcd.TestKit.Time;
 namespace Netcd.Tests.Tls;
 
 /// <summary>A client that connects but does not complete the handshake is disconnected, and does not block other clients.</summary>
-public sealed class SilentClientTests : IAsyncLifetime, IDisposable
+public sealed class SilentClientTests : IAsyncLifetime
 {
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
 
@@ -17,16 +17,18 @@ public sealed class SilentClientTests : IAsyncLifetime, IDisposable
 
     private TlsHost Host => _host ?? throw new InvalidOperationException("It was never started.");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var server = _tls.Authority.Issue("server");
         _host = await TlsHost.StartAsync(
             TestSettings.FromFlags("--cert-file", server.CertFile, "--key-file", server.KeyFile).ClientTls, _clock);
     }
 
-    public async Task DisposeAsync() => await Host.DisposeAsync();
-
-    public void Dispose() => _tls.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await Host.DisposeAsync();
+        _tls.Dispose();
+    }
 
     [Theory]
     [InlineData(new byte[0])]

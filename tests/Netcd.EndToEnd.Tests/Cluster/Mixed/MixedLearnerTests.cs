@@ -3,7 +3,6 @@ using Netcd.EndToEnd.Tests.Cluster.Recording;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
 

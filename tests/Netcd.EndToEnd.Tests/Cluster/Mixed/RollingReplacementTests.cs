@@ -1,7 +1,6 @@
 using Netcd.EndToEnd.Tests.Cluster.Recording;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
 

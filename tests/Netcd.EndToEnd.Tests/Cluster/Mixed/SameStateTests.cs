@@ -5,7 +5,6 @@ using Netcd.EndToEnd.Tests.Clients;
 using Netcd.TestKit;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
-using Xunit.Abstractions;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Mixed;
 

@@ -25,10 +25,14 @@ def title_of(file: Path) -> str:
 
 
 def write_index(folder: Path, title: str) -> list[Path]:
-    """Writes the page that lists a folder's files, and returns those files."""
-    files = sorted(file for file in folder.iterdir() if file.is_file())
-    lines = "".join(f"- [{title_of(file)}]({file.name})\n" for file in files)
-    (folder / "index.md").write_text(f"# {title}\n\n{lines}", encoding="utf-8")
+    """Writes the page that lists a folder's files, unless its README does, and returns those files."""
+    readme, index = folder / "README.md", folder / "index.md"
+    files = sorted(file for file in folder.iterdir() if file.is_file() and file not in (readme, index))
+    if readme.exists():
+        readme.rename(index)
+    elif not index.exists():
+        lines = "".join(f"- [{title_of(file)}]({file.name})\n" for file in files)
+        index.write_text(f"# {title}\n\n{lines}", encoding="utf-8")
     return files
 
 

@@ -24,6 +24,17 @@ public sealed partial class FrontPageTests
         Assert.Equal(pages.Concat(folders).Order(StringComparer.Ordinal), listed.Order(StringComparer.Ordinal));
     }
 
+    [Fact]
+    public void The_index_of_the_decisions_has_each_with_its_title()
+    {
+        var folder = Path.Combine(Manual, "decisions");
+        var records = Directory.EnumerateFiles(folder, "0*.md")
+            .Select(static record => $"- [{File.ReadLines(record).First()[2..]}]({Path.GetFileName(record)})");
+        var listed = File.ReadLines(Path.Combine(folder, "README.md")).Where(static line => line.StartsWith('-'));
+
+        Assert.Equal(records.Order(StringComparer.Ordinal), listed.Order(StringComparer.Ordinal));
+    }
+
     [GeneratedRegex(@"^- \[[^]]+\]\(([^)]+)\): .+$", RegexOptions.Multiline)]
     private static partial Regex Line();
 }

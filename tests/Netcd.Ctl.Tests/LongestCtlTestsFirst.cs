@@ -1,6 +1,8 @@
 using Netcd.Ctl.Tests.Differential;
+using Xunit.Sdk;
+using Xunit.v3;
 
-[assembly: TestCollectionOrderer("Netcd.Ctl.Tests.LongestCtlTestsFirst", "Netcd.Ctl.Tests")]
+[assembly: TestCollectionOrderer(typeof(Netcd.Ctl.Tests.LongestCtlTestsFirst))]
 
 namespace Netcd.Ctl.Tests;
 
@@ -9,7 +11,10 @@ public sealed class LongestCtlTestsFirst : ITestCollectionOrderer
 {
     private static readonly string[] Longest = [nameof(SameAsEtcdctlTests), nameof(SameAsEtcdctl35Tests)];
 
-    public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
-        testCollections.OrderByDescending(
-            collection => Longest.Any(name => collection.DisplayName.EndsWith($".{name}", StringComparison.Ordinal)));
+    public IReadOnlyCollection<TTestCollection> OrderTestCollections<TTestCollection>(IReadOnlyCollection<TTestCollection> testCollections)
+        where TTestCollection : ITestCollection =>
+    [
+        .. testCollections.OrderByDescending(
+            collection => Longest.Any(name => collection.TestCollectionDisplayName.Contains($".{name} ", StringComparison.Ordinal))),
+    ];
 }

@@ -2,8 +2,10 @@ using Netcd.EndToEnd.Tests.Chaos;
 using Netcd.EndToEnd.Tests.Faults;
 using Netcd.EndToEnd.Tests.Installing;
 using Netcd.EndToEnd.Tests.Setups;
+using Xunit.Sdk;
+using Xunit.v3;
 
-[assembly: TestCollectionOrderer("Netcd.EndToEnd.Tests.LongestFirst", "Netcd.EndToEnd.Tests")]
+[assembly: TestCollectionOrderer(typeof(Netcd.EndToEnd.Tests.LongestFirst))]
 
 namespace Netcd.EndToEnd.Tests;
 
@@ -13,7 +15,10 @@ public sealed class LongestFirst : ITestCollectionOrderer
     private static readonly string[] Longest =
         [nameof(PublishedSetupStartTests), nameof(ChaosTests), nameof(InstallingTests), nameof(KillTests), nameof(ManyConnectionsTests)];
 
-    public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
-        testCollections.OrderByDescending(
-            collection => Longest.Any(name => collection.DisplayName.EndsWith($".{name}", StringComparison.Ordinal)));
+    public IReadOnlyCollection<TTestCollection> OrderTestCollections<TTestCollection>(IReadOnlyCollection<TTestCollection> testCollections)
+        where TTestCollection : ITestCollection =>
+    [
+        .. testCollections.OrderByDescending(
+            collection => Longest.Any(name => collection.TestCollectionDisplayName.Contains($".{name} ", StringComparison.Ordinal))),
+    ];
 }

@@ -45,7 +45,7 @@ public class GoJsonWriterTests
     public void A_mixed_text_is_measured_and_written_as_its_pieces_are_wherever_slices_and_buffers_end(int seed)
     {
         var random = new Random(seed);
-        var all = Strings.Select(static row => (Text: (byte[])row[0], Json: (string)row[1])).ToArray();
+        var all = Strings.Select(static row => (Text: row.Data.Item1, Json: row.Data.Item2)).ToArray();
         for (var round = 0; round < 300; round++)
         {
             var pieces = random.GetItems(random.GetItems(all, random.Next(1, 5)), random.Next(200));

@@ -53,8 +53,8 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
         var shortest = Shrinker.Shrink(failing, Fails);
 
         var failure = SeedRun.FindFailure(shortest);
-        output.WriteLine(failure?.Message);
         Assert.NotNull(failure);
+        output.WriteLine(failure.Message);
         Assert.Empty(shortest.Only!);
         Assert.NotEqual(int.MaxValue, shortest.ClientsMax);
         Assert.NotEqual(TimeSpan.MaxValue, shortest.Until);

@@ -69,7 +69,7 @@ public sealed class HostileRequestTests(ITestOutputHelper output)
         List<string> differences = [];
         foreach (var row in Requests)
         {
-            var (name, request) = ((string)row[0], (string)row[1]);
+            var (name, request) = row.Data;
             var (theirs, ours) = (await ExchangeAsync(etcd, request), await ExchangeAsync(netcd, request));
             if (theirs != ours)
             {

@@ -25,11 +25,18 @@ public sealed class LoopTestFramework : XunitTestFramework
         protected override async ValueTask<RunSummary> RunTestCollection(
             XunitTestAssemblyRunnerContext ctxt, IXunitTestCollection testCollection, IReadOnlyCollection<IXunitTestCase> testCases)
         {
-            return await (testCases.Any(static test => test.Traits.ContainsKey("Threads"))
-                ? StartAsync()
-                : new MemberLoop().RunAsync(StartAsync));
+            if (testCases.Any(static test => test.Traits.ContainsKey("Threads")))
+            {
+                return await base.RunTestCollection(ctxt, testCollection, testCases);
+            }
 
-            Task<RunSummary> StartAsync() => base.RunTestCollection(ctxt, testCollection, testCases).AsTask();
+            // xunit keeps its state in the execution context, which the loop's thread does not inherit.
+            var context = ExecutionContext.Capture()!; // Nothing has suppressed its flow.
+            return await new MemberLoop().RunAsync(() =>
+            {
+                ExecutionContext.Restore(context);
+                return base.RunTestCollection(ctxt, testCollection, testCases).AsTask();
+            });
         }
     }
 }

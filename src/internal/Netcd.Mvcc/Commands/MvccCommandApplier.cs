@@ -1,3 +1,4 @@
+using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Requests;
 

@@ -23,10 +23,12 @@ def main(folder: str) -> int:
             if result.get("outcome") == "Failed":
                 message = result.findtext(f".//{NAMESPACE}Message") or ""
                 failures.append("\n    ".join([result.get("testName", ""), *message.splitlines()[:MESSAGE_LINES]]))
-        for text in (info.findtext(f"{NAMESPACE}Text") or "" for info in run.iter(f"{NAMESPACE}RunInfo")):
-            if "test run was aborted" in text:  # A test hung, or ended its process.
+        for info in run.iter(f"{NAMESPACE}RunInfo"):
+            text = info.findtext(f"{NAMESPACE}Text") or ""
+            if info.get("outcome") == "Error" and "[FAIL]" not in text:  # A test hung or ended its process, or a cleanup failed.
                 failed += 1
-                failures.append("\n    ".join(text.splitlines()[:MESSAGE_LINES]))
+                output = run.findtext(f"{NAMESPACE}ResultSummary/{NAMESPACE}Output/{NAMESPACE}StdOut") or ""
+                failures.append("\n    ".join(text.splitlines()[:MESSAGE_LINES] + output.splitlines()[-2 * MESSAGE_LINES:]))
         counters = run.find(f"{NAMESPACE}ResultSummary/{NAMESPACE}Counters")
         if counters is None:
             failed += 1  # A run without counters was cut off: that is a failure too.

@@ -8,7 +8,7 @@ internal sealed class AllowedOrigins
 {
     private AllowedOrigins(string[] origins) => Origins = origins;
 
-    /// <summary>Each is "*" or "http(s)://host[:port]". A list of just "*" allows all.</summary>
+    /// <summary>Each is "*" or "scheme://host[:port]". A list of just "*" allows all.</summary>
     public IReadOnlyList<string> Origins { get; }
 
     /// <summary>A <see cref="Flags.FlagReader{T}"/>.</summary>
@@ -21,8 +21,7 @@ internal sealed class AllowedOrigins
         {
             if (!Cors.IsOrigin(origin))
             {
-                problem = $"URL scheme must be http or https: {origin} " +
-                    "(give * or origins such as http://example.com, separated by commas)";
+                problem = $"{origin} is no origin (give * or origins such as http://example.com, separated by commas)";
                 return false;
             }
         }

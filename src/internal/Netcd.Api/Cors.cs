@@ -24,12 +24,11 @@ public sealed class Cors
         _hosts = new OwnHostNames([.. hostNames, .. origins.Select(OwnHostNames.NameOf)]);
     }
 
-    /// <summary>Whether a text may be in the list of allowed origins.</summary>
+    /// <summary>Whether a text may be in the list of allowed origins. Extensions and apps have schemes of their own.</summary>
     public static bool IsOrigin(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return text == "*" || text.StartsWith("http://", StringComparison.OrdinalIgnoreCase)
-            || text.StartsWith("https://", StringComparison.OrdinalIgnoreCase);
+        return text == "*" || (text.Split("://") is [var scheme, _] && Uri.CheckSchemeName(scheme));
     }
 
     public void AddHeaders(HttpExchange exchange)
@@ -49,15 +48,22 @@ public sealed class Cors
     public bool TryReject(HttpExchange exchange)
     {
         ArgumentNullException.ThrowIfNull(exchange);
-        if (_allowsAll || FindForeignOrigin(exchange) is not { } origin || IsStatusPage(exchange))
+        if (_allowsAll || FindForeignOrigin(exchange) is not { } origin || IsStatusPage(exchange) || IsHealthPage(exchange))
         {
             return false;
         }
 
-        TextPage.Write(
-            exchange, statusCode: 403, Encoding.UTF8.GetBytes($"web pages of {origin} are not allowed; add that origin to --cors"));
+        // Any site can make a page whose origin is "null", so --cors does not take that.
+        var refusal = IsOrigin(origin)
+            ? $"web pages of {origin} are not allowed; add that origin to --cors"
+            : "web pages without an origin, such as local files, are not allowed; serve the page over HTTP, and add its origin to --cors";
+        TextPage.Write(exchange, statusCode: 403, Encoding.UTF8.GetBytes(refusal));
         return true;
     }
+
+    /// <summary>These pages show no key, and are asked for under any name. A foreign page gets no CORS header for them.</summary>
+    private static bool IsHealthPage(HttpExchange exchange) => exchange.Method is RequestMethod.Get or RequestMethod.Head
+        && MetricsApi.HasPath(exchange.Path) && !exchange.Path.SequenceEqual("/metrics"u8);
 
     /// <summary>The console of another member reads these pages, which show no key. A list of origins closes them too.</summary>
     private bool IsStatusPage(HttpExchange exchange) => _origins.Length == 0 && exchange.Method == RequestMethod.Get
@@ -85,9 +91,8 @@ public sealed class Cors
     private static bool IsHost(ReadOnlySpan<byte> origin, ReadOnlySpan<byte> scheme, HttpExchange exchange) =>
         origin.StartsWith(scheme) && Ascii.EqualsIgnoreCase(origin[scheme.Length..], exchange.Host);
 
-    /// <summary>A page can neither set nor remove a header of the handshake.</summary>
     private static bool IsWebSocketOfProgram(HttpExchange exchange) =>
-        Ascii.EqualsIgnoreCase(exchange.Header("Upgrade"u8), "websocket"u8) && exchange.Header("Accept-Language"u8).IsEmpty;
+        Ascii.EqualsIgnoreCase(exchange.Header("Upgrade"u8), "websocket"u8) && !exchange.IsFromInsecurePage;
 
     private bool IsOwnHost(HttpExchange exchange) => _hosts.Contains(OwnHostNames.NameOf(Encoding.UTF8.GetString(exchange.Host)));
 

@@ -58,13 +58,8 @@ public sealed class HttpExchange
 
     public ReadOnlySpan<byte> Origin => Header("Origin"u8);
 
-    /// <summary>Whether a browser sends the request to a name that it does not trust. A page cannot hide that.</summary>
-    /// <remarks>
-    /// Browsers always send Accept-Language, and Sec-Fetch-Mode only over TLS and to localhost. Node's fetch sends both, and most other
-    /// programs send neither. Deno sends only the first, but an Accept-Encoding that no browser sends and no page may set.
-    /// </remarks>
-    public bool IsFromInsecurePage => HasHeader("Accept-Language"u8) && Header("Sec-Fetch-Mode"u8).IsEmpty
-        && !(Header("Accept-Encoding"u8).SequenceEqual("gzip,br"u8) || Header("Accept-Encoding"u8).SequenceEqual("gzip, br"u8));
+    /// <inheritdoc cref="BrowserHeaders.AreOfInsecurePage"/>
+    public bool IsFromInsecurePage => BrowserHeaders.AreOfInsecurePage(_head);
 
     /// <summary>Whether a proxy sends the request, or a browser for a page of another site. Its certificate is then no identity.</summary>
     public bool IsRelayed => ProxyHeaders.AsciiNames.Any(name => !Header(name).IsEmpty)
@@ -342,17 +337,4 @@ public sealed class HttpExchange
     private ConnectionDisposition GetDisposition(bool keepAlive) =>
         keepAlive && _requestBody.IsDone ? ConnectionDisposition.KeepAlive :
         _requestBody.IsTooLongToSkip ? ConnectionDisposition.CloseUnread : ConnectionDisposition.Close;
-
-    private bool HasHeader(ReadOnlySpan<byte> name)
-    {
-        for (var i = 0; i < HeaderCount; i++)
-        {
-            if (System.Text.Ascii.EqualsIgnoreCase(HeaderNameAt(i), name))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
 }

@@ -5,7 +5,7 @@ using Netcd.TestKit.RawHttp;
 
 namespace Netcd.Conformance.V3.Tests.Rights;
 
-/// <summary>Tests which web pages reach the keys, with the headers that browsers and programs send.</summary>
+/// <summary>Tests which web pages reach the keys. The console's <c>RebindingTests</c> do so with a real Chromium and Node.js.</summary>
 public sealed class WebPageTests : IDisposable
 {
     private const string Own = "127.0.0.1:2379";
@@ -24,7 +24,7 @@ public sealed class WebPageTests : IDisposable
         foreach (var (who, host, headers, expected) in ((string, string, (string, string)[], string)[])
         [
             ("a program", Rebound, [], "200 200"),
-            ("Node's fetch", Rebound, [("Accept-Language", "*"), ("Sec-Fetch-Mode", "cors")], "200 200"),
+            ("PowerShell", Rebound, [("User-Agent", "Mozilla/5.0 (Windows NT 10.0; en-US) PowerShell/7.5.0")], "200 200"),
             ("Deno's fetch", Rebound, [("Accept-Language", "*"), ("Accept-Encoding", "gzip,br")], "200 200"),
             ("a rebound page that imitates Deno", Rebound, [("Accept-Language", "*"), ("Accept-Encoding", "gzip, deflate")], "403 200"),
             ("an own page", Own, [Language, ("Origin", $"http://{Own}")], "200 200"),
@@ -42,23 +42,51 @@ public sealed class WebPageTests : IDisposable
         }
     }
 
-    [Fact]
-    public async Task A_refused_page_writes_nothing_and_is_served_once_the_flag_names_it()
+    [Theory]
+    [InlineData("https://other.example")]
+    [InlineData("chrome-extension://abcdefghijklmnopabcdefghijklmnop")]
+    public async Task A_refused_page_writes_nothing_and_is_served_once_the_flag_names_it(string origin)
     {
-        (string, string)[] page = [("Host", Own), ("Origin", "https://other.example")];
+        (string, string)[] page = [("Host", Own), ("Origin", origin)];
         var put = RawRequest.Create("POST", "/v3/kv/put", page, """{"key":"aw=="}""");
         using (var server = await StartAsync())
         {
             var refusal = await server.SendAsync(put);
-            Assert.Equal("web pages of https://other.example are not allowed; add that origin to --cors\n", refusal.Body);
+            Assert.Equal($"web pages of {origin} are not allowed; add that origin to --cors\n", refusal.Body);
             Assert.Null((await server.CallAsync("kv/range", """{"key":"aw=="}"""))["kvs"]);
             await server.StopAsync();
         }
 
-        using var open = await StartAsync($"--cors=https://other.example,http://{Rebound}");
+        using var open = await StartAsync($"--cors={origin},http://{Rebound}");
         Assert.Equal(200, (await open.SendAsync(put)).Status);
         Assert.Equal("200 200", await TryBothApisAsync(open, Rebound, [Language]));
         Assert.Equal("403 403", await TryBothApisAsync(open, Own, [("Origin", "https://third.example")]));
+    }
+
+    /// <summary>The heads are those of Firefox 157 and Node.js 26, as a proxy passes them on.</summary>
+    [Theory]
+    [InlineData("Host", "User-Agent: node|Accept: */*|Accept-Language: *|Accept-Encoding: gzip, deflate|Connection: keep-alive", 403)]
+    [InlineData("host", "user-agent: node|accept: */*|accept-language: *|accept-encoding: gzip, deflate|connection: close", 403)]
+    [InlineData("host", "accept: */*|accept-language: *|user-agent: node|accept-encoding: gzip, deflate", 200)]
+    [InlineData("Host", "Connection: close|User-Agent: app|accept: */*|accept-language: *|accept-encoding: gzip, deflate", 200)]
+    public async Task A_page_in_Firefox_cannot_pass_for_Node_even_behind_a_proxy(string hostHeader, string others, int status)
+    {
+        using var server = await StartAsync();
+        var headers = others.Split('|').Select(static line => (line.Split(": ")[0], line.Split(": ")[1]));
+
+        var response = await server.SendAsync(RawRequest.Create("GET", "/v2/keys/", [(hostHeader, Rebound), .. headers], body: null));
+
+        Assert.Equal(status, response.Status);
+    }
+
+    [Fact]
+    public async Task A_page_without_an_origin_is_not_told_to_list_it()
+    {
+        using var server = await StartAsync();
+
+        var refusal = await server.SendAsync(RawRequest.Get("/v2/keys/").WithHeader("Origin", "null"));
+
+        Assert.EndsWith("serve the page over HTTP, and add its origin to --cors\n", refusal.Body, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -34,7 +34,7 @@ public sealed class CommandLineTests
         { "--debug=maybe", 2, "invalid boolean value \"maybe\" for -debug: parse error (give true or false)" },
         {
             "--cors foo", 2,
-            "invalid value \"foo\" for flag -cors: URL scheme must be http or https: foo " +
+            "invalid value \"foo\" for flag -cors: foo is no origin " +
             "(give * or origins such as http://example.com, separated by commas)"
         },
         {

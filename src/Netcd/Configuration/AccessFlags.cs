@@ -7,9 +7,10 @@ namespace Netcd.Configuration;
 /// <summary>The flags that restrict access. None is ignored silently: each takes effect, fails startup, or logs a warning.</summary>
 internal static class AccessFlags
 {
+    /// <summary><c>--cors</c> is none of them: its default is its strictest value.</summary>
     private static readonly Flag[] All =
     [
-        .. Of(TlsFlags.Client), .. Of(TlsFlags.Peer), TlsFlags.CipherSuites, TlsFlags.MinVersion, TlsFlags.MaxVersion, EtcdFlags.Cors,
+        .. Of(TlsFlags.Client), .. Of(TlsFlags.Peer), TlsFlags.CipherSuites, TlsFlags.MinVersion, TlsFlags.MaxVersion,
         EtcdFlags.HostWhitelist, EtcdFlags.EnableV2, V2Deprecation.Stage, V3Flags.Enable, V3Flags.Gateway,
     ];
 

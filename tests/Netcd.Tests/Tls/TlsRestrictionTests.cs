@@ -91,6 +91,12 @@ public sealed class TlsRestrictionTests : IDisposable
     }
 
     [Theory]
+    [InlineData("*")]
+    [InlineData("http://app.example")]
+    public void A_configuration_file_may_drop_the_origins_since_the_default_allows_none(string origins) =>
+        Assert.Empty(Assert.IsType<CommandLine.RunServer>(Read(WriteFile("name: a"), ("ETCD_CORS", origins))).Settings.AllowedOrigins);
+
+    [Theory]
     [InlineData("ETCD_ROOT_PASSWORD_FILE", "password", true)]
     [InlineData("ETCD_BACKUP_URL", "/backup", true)]
     [InlineData("ETCD_AUDIT_LOG", "audit", true)]

@@ -6,6 +6,12 @@ namespace Netcd.Ctl.CommandLine;
 /// <summary>Decides whether a command line is for the v2 or the v3 command table, by the rule of <see cref="ApiChoice"/>.</summary>
 internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3Root)
 {
+    /// <summary>
+    /// A script for etcdctl means v3, whatever the cluster contains. Only a container's health check still asks, since its member may
+    /// serve no v3.
+    /// </summary>
+    private bool IsEtcdctl => v3Root.Name == "etcdctl";
+
     /// <exception cref="CommandException">The API is invalid, cannot run the line, or cannot be told from the cluster.</exception>
     public async Task<Selection> SelectAsync(
         IReadOnlyList<string> arguments, Terminal console, IReadOnlyDictionary<string, string> variables)
@@ -39,8 +45,8 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
         }
 
         var api = only ?? named ?? ApiChoice.OfVariable(variables) ?? FindApiOfSyntax(line)
-            ?? (v2 is null or { Name: "completion" } ? words is [] && v3Root.Name == "etcdctl" ? EtcdApi.V3 : EtcdApi.V2
-                : isHelp || words.Count == 1 ? EtcdApi.V3
+            ?? (v2 is null or { Name: "completion" } ? words is [] && IsEtcdctl ? EtcdApi.V3 : EtcdApi.V2
+                : isHelp || words.Count == 1 || (IsEtcdctl && words[0] != "endpoint") ? EtcdApi.V3
                 : await AskClusterAsync(line, console, variables));
         return new(v2, api == EtcdApi.V3, arguments, named);
     }

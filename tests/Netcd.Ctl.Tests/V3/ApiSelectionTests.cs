@@ -18,7 +18,7 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
 
     [Theory]
     [InlineData("netcdctl get /k", Both)]
-    [InlineData("etcdctl get /k", Both)]
+    [InlineData("etcdctl get /k", "/k\nthree\n")]
     [InlineData("netcdctl watch /k", Both)]
     [InlineData("netcdctl auth enable", Both)]
     [InlineData("netcdctl user list", Both)]

@@ -78,6 +78,12 @@ internal static partial class HostLog
             + "(give --enable-v2, or --enable-v2=false if they are no longer used)")]
     public static partial void V2DataIsHidden(ILogger logger);
 
+    [LoggerMessage(
+        EventId = 5061, Level = LogLevel.Warning,
+        Message = "the cluster has v2 keys or users, but v3 authentication is on, so v2 clients without a login get 401 "
+            + "(give every member --enable-v2 to leave v2 to its own authentication, or --enable-v2=false if they are no longer used)")]
+    public static partial void V2DataIsClosed(ILogger logger);
+
     [LoggerMessage(EventId = 5010, Level = LogLevel.Critical, Message = "{Problem}")]
     public static partial void CannotStart(ILogger logger, string problem);
 

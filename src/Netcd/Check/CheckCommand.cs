@@ -20,8 +20,10 @@ internal static class CheckCommand
     /// <summary>Prints the report. Returns 0 if the member can be swapped, 1 if not, 2 for an unreadable flag, and 3 if unsure.</summary>
     public static async Task<int> RunAsync(CommandLine.CheckMember command)
     {
+        var stored = new CheckReport();
+        var directory = ReadDirectory(command.Settings, stored);
         var report = new CheckReport();
-        report.Add("Flags", FlagCheck.Run(command));
+        report.Add("Flags", FlagCheck.Run(command, directory));
         if (command.Settings is { ClientLimitsFile: { } limits } settings)
         {
             report.Add("Client limits", LimitsCheck.Run(
@@ -34,7 +36,8 @@ internal static class CheckCommand
             report.Add("TLS", handshakes);
         }
 
-        if (ReadDirectory(command.Settings, report) is { } directory)
+        report.Add(stored);
+        if (directory is not null)
         {
             await CheckClusterAsync(command.Settings, directory, report);
         }

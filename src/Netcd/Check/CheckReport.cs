@@ -28,6 +28,12 @@ internal sealed class CheckReport
         }
     }
 
+    public void Add(CheckReport later)
+    {
+        _text.Append(later._text);
+        _worst = later._worst > _worst ? later._worst : _worst;
+    }
+
     public override string ToString() => $"{_text}\n" + _worst switch
     {
         CheckLevel.Stop => "This member cannot be swapped now: see the lines with STOP.\n",

@@ -9,7 +9,9 @@ namespace Netcd.Check;
 /// <summary>Reports the flags that would stop the start or not act, and the defaults that differ from etcd's.</summary>
 internal static class FlagCheck
 {
-    public static IEnumerable<CheckFinding> Run(CommandLine.CheckMember command)
+    /// <param name="command">The flags.</param>
+    /// <param name="directory">What the member has stored; null if that is not known.</param>
+    public static IEnumerable<CheckFinding> Run(CommandLine.CheckMember command, DirectoryProbe? directory)
     {
         CheckFinding[] findings =
         [
@@ -17,16 +19,18 @@ internal static class FlagCheck
             .. command.Notes.Where(static note => note.Level >= LogLevel.Warning || note.IsAboutIgnoredFlag)
                 .Select(static note => CheckFinding.Warning(note.Text)),
         ];
-        return [.. findings.DefaultIfEmpty(CheckFinding.Ok("every flag acts")), .. Differences(command.Flags, command.Settings)];
+        return [.. findings.DefaultIfEmpty(CheckFinding.Ok("every flag acts")), .. Differences(command.Flags, command.Settings, directory)];
     }
 
-    private static IEnumerable<CheckFinding> Differences(FlagValues flags, NetcdSettings settings)
+    private static IEnumerable<CheckFinding> Differences(FlagValues flags, NetcdSettings settings, DirectoryProbe? directory)
     {
         if (settings.ServesV2 && !flags.IsSet(EtcdFlags.EnableV2))
         {
-            yield return CheckFinding.Warning(
-                $"netcd serves the v2 API by default, and etcd 3.4 and later do not (give {flags.NameOf(EtcdFlags.EnableV2)}=false to keep "
-                + "it closed)");
+            var flag = flags.NameOf(EtcdFlags.EnableV2);
+            yield return CheckFinding.Warning(directory is { Backend.HasAuth: true, UsesV2: true } && !settings.IsDiscoveryService
+                ? $"the member has v2 keys or users, but v3 authentication is on, so v2 clients without a login will get 401 (give {flag} "
+                    + $"to leave v2 to its own authentication, or {flag}=false if they are no longer used)"
+                : $"netcd serves the v2 API by default, and etcd 3.4 and later do not (give {flag}=false to keep it closed)");
         }
 
         if (settings.LogFormat == LogFormat.Capnslog && !flags.IsSet(EtcdFlags.Logger))

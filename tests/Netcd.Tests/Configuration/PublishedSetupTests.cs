@@ -142,7 +142,7 @@ public sealed class PublishedSetupTests : IDisposable
             new Dictionary<string, string> { ["ETCD_ROOT_PASSWORD"] = "hunter2" },
             memberExists: _ => false);
 
-        var report = string.Join('\n', FlagCheck.Run(Assert.IsType<CommandLine.CheckMember>(read)));
+        var report = string.Join('\n', FlagCheck.Run(Assert.IsType<CommandLine.CheckMember>(read), directory: null));
         Assert.Equal(warns, report.Contains("ETCD_ROOT_PASSWORD does not turn authentication on", StringComparison.Ordinal));
         Assert.DoesNotContain("hunter2", report, StringComparison.Ordinal);
     }

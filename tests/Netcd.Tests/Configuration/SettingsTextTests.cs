@@ -67,7 +67,8 @@ public sealed class SettingsTextTests : IDisposable
     [InlineData("--max-wals=0", false)]
     [InlineData("--name=n1", false)]
     public void The_check_says_what_a_limit_of_WAL_files_costs(string argument, bool warns) => Assert.Equal(
-        warns, FlagCheck.Run(Check(argument)).Any(static finding => finding.Text.Contains("absent member", StringComparison.Ordinal)));
+        warns,
+        FlagCheck.Run(Check(argument), directory: null).Any(static finding => finding.Text.Contains("absent member", StringComparison.Ordinal)));
 
     [Fact]
     public void Valid_settings_are_shown_despite_errors()

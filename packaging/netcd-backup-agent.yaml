@@ -8,6 +8,8 @@ metadata:
     app.kubernetes.io/name: netcd-backup-agent
 spec:
   hostNetwork: true
+  # On IPv6, etcd listens at ::1, which Ubuntu's hosts file does not call localhost.
+  hostAliases: [{ip: "::1", hostnames: [localhost]}]
   automountServiceAccountToken: false
   securityContext:
     seccompProfile:
@@ -18,7 +20,7 @@ spec:
     command:
     - netcd
     - backup-agent
-    - --endpoints=https://127.0.0.1:2379
+    - --endpoints=https://localhost:2379
     - --cacert=/etc/kubernetes/pki/etcd/ca.crt
     - --cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt
     - --key=/etc/kubernetes/pki/etcd/healthcheck-client.key

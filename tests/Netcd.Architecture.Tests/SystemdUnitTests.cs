@@ -41,6 +41,18 @@ public sealed class SystemdUnitTests
     public void The_agent_takes_no_port_of_etcd(string file, string setting) =>
         Assert.Contains(setting, File.ReadAllText(Path.Combine(Repository.Root, "packaging", file)), StringComparison.Ordinal);
 
+    /// <summary>kubeadm's etcd listens at 127.0.0.1 or at ::1, by the node's address.</summary>
+    [Theory]
+    [InlineData("netcd-backup-agent.yaml")]
+    [InlineData("agent-chart/templates/daemonset.yaml")]
+    public void The_agent_asks_both_loopback_addresses(string file)
+    {
+        var pod = File.ReadAllText(Path.Combine(Repository.Root, "packaging", file));
+
+        Assert.Contains("--endpoints=https://localhost:2379\n", pod, StringComparison.Ordinal);
+        Assert.Contains("""hostAliases: [{ip: "::1", hostnames: [localhost]}]""", pod, StringComparison.Ordinal);
+    }
+
     private static ILookup<string, string> Read(string unit) => File.ReadLines(Path.Combine(Repository.Root, "packaging", unit))
         .Select(line => line.Split('=', count: 2)).Where(pair => pair.Length == 2)
         .SelectMany(pair => pair[1].Split(' '), (pair, value) => (Key: pair[0], Value: value))

@@ -18,6 +18,8 @@ spec:
       # With the node's network and DNS, the backup goes on while the cluster's own are broken.
       hostNetwork: true
       dnsPolicy: Default
+      # On IPv6, etcd listens at ::1, which Ubuntu's hosts file does not call localhost.
+      hostAliases: [{ip: "::1", hostnames: [localhost]}]
       automountServiceAccountToken: false
       enableServiceLinks: false
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
@@ -43,7 +45,7 @@ spec:
         command:
         - netcd
         - backup-agent
-        - --endpoints=https://127.0.0.1:2379
+        - --endpoints=https://localhost:2379
         {{- range $flag, $file := $node.files }}
         - --{{ $flag }}=/etc/netcd/etcd/{{ $file }}
         {{- end }}

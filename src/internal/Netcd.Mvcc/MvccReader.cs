@@ -234,8 +234,9 @@ public class MvccReader
 
         var at = revision == 0 ? view.Current : revision;
         var checksums = readsValues ? null : data.Log.Values.File;
-        var hash = MvccHasher.Hash(data.Log.Blocks, at, view.Compacted, view.HasKeys(at), checksums, cancellationToken);
-        return new MvccHash(hash, view.Compacted, view.Current);
+        var hasKeys = view.HasKeys(at);
+        var hash = MvccHasher.Hash(data.Log.Blocks, at, view.Compacted, hasKeys, checksums, cancellationToken);
+        return new MvccHash(hash, view.Compacted, view.Current) { IsOfEmptiedStore = !hasKeys && view.Compacted > 0 };
     }
 
     private V3Result Share(V3Result result) =>

@@ -152,6 +152,51 @@ public sealed class CorruptionCheckTests
         Assert.Equal([cluster["c"].Id.ToString()], Mismatches(meter));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Another_hash_of_an_emptied_store_counts_only_from_a_netcd(bool arePeersEtcds)
+    {
+        await using var cluster = await BootstrapAsync(Periodic, "a", "b", "c");
+        await EmptyAsync(cluster);
+        var log = new RecordingLog();
+        await cluster.StopAsync("a");
+        (cluster.Loggers, cluster.Network.Status) = (log, arePeersEtcds ? [] : MemoryNetwork.NetcdStatus);
+        var own = await cluster.RestartAsync("a");
+        await cluster.TickAsync(50);
+        ServeOtherHashes(cluster);
+
+        await cluster.TickAsync(300);
+
+        Assert.Equal(arePeersEtcds, Blamed(own).Length == 0);
+        if (arePeersEtcds)
+        {
+            Assert.False(log.Has("DATA INCONSISTENCY") || own.Lockout.IsActive, log.All);
+            await V3ReplicationTests.PutAsync(cluster, await cluster.LeaderAsync(), "k", "v");
+            await cluster.TickUntilAsync(() => log.Has("DATA INCONSISTENCY"), "the hashes to count again");
+        }
+    }
+
+    /// <summary>Compacts, and deletes the only key.</summary>
+    private static async Task EmptyAsync(RunningCluster cluster)
+    {
+        var leader = await cluster.LeaderAsync();
+        await CompactAsync(cluster, leader);
+        var request = new ArrayBufferWriter<byte>();
+        new ProtoWriter(request).Bytes(field: 1, "k"u8);
+        await cluster.TickUntilDoneAsync(
+            leader.Proposals.ProposeRequestAsync(EntryKind.DeleteRange, request.WrittenMemory, int.MaxValue, default).AsTask());
+        await cluster.TickUntilAsync(() => cluster.Members.All(member => member.V3.Store.CurrentRevision == 3), "all to apply it");
+    }
+
+    /// <summary>Makes every peer's hash differ, as that of an etcd in the middle of a compaction does.</summary>
+    private static void ServeOtherHashes(RunningCluster cluster)
+    {
+        var serve = cluster.Network.ServeHashRequest;
+        cluster.Network.ServeHashRequest = async (url, revision) =>
+            await serve(url, revision) is { } hash ? hash with { Hash = ~hash.Hash } : null;
+    }
+
     private static async Task<RunningCluster> BootstrapAsync(CorruptionCheckOptions checks, params string[] names)
     {
         var cluster = await RunningCluster.BootstrapAsync(options => options with { ServesV3 = true, CorruptionChecks = checks }, names);

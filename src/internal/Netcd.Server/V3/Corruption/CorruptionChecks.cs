@@ -36,7 +36,8 @@ internal sealed class CorruptionChecks(
             return;
         }
 
-        if ((peers.Compare(hash.Hash, hash.Compacted, others) ?? FindMembersAhead(others)) is { } dispute)
+        var byHash = hash.IsOfEmptiedStore && proposals.MayHaveEtcds ? null : peers.Compare(hash.Hash, hash.Compacted, others);
+        if ((byHash ?? FindMembersAhead(others)) is { } dispute)
         {
             await RaiseAlarmAsync(hash.Revision, dispute, cancellationToken);
         }

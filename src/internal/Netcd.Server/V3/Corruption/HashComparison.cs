@@ -181,7 +181,8 @@ internal sealed class HashComparison(
         {
             Report(other, theirs.Revision, theirs, $"this member has applied the same log and is at revision {store.CurrentRevision}");
         }
-        else if (hash is { } ours && ours.Compacted == theirs.Compacted)
+        else if (hash is { } ours && ours.Compacted == theirs.Compacted
+            && (ours.Hash == theirs.Hash || !ours.IsOfEmptiedStore || prober.Find(other.Id) is { Program.Status: not null }))
         {
             Report(other, theirs.Revision, theirs, Describe(ours.Hash, theirs.Hash));
         }

@@ -42,6 +42,57 @@ public sealed class AgentOutageTests : IDisposable
         Assert.Equal([1], _world.AssertExact());
     }
 
+    [Fact]
+    public async Task An_agent_that_starts_while_the_object_store_is_silent_follows_etcd_at_once()
+    {
+        Write(5);
+        await (await _world.StartAndCatchUpAsync()).StopAsync(kills: false);
+        var agent = _world.Start(checksFirst: true);
+        agent.IsFrozen = true; // Its first blocking call is to the object store.
+        Write(10);
+
+        await _world.PassAsync(seconds: 3);
+        Write(10);
+        await _world.PassAsync(seconds: 1);
+        Etcd.Compact(Etcd.History.Revision - 1);
+        await _world.PassAsync(seconds: 12);
+
+        Assert.True(_world.Log.Has("has not responded for 15 s"), _world.Log.All);
+        agent.IsFrozen = false;
+        await _world.CatchUpAsync(agent);
+        await agent.StopAsync(kills: false);
+        Assert.Equal([1], _world.AssertExact());
+    }
+
+    [Fact]
+    public async Task A_start_with_a_slow_object_store_reports_no_outage()
+    {
+        await (await _world.StartAndCatchUpAsync()).StopAsync(kills: false);
+
+        var agent = _world.Start(checksFirst: true);
+        agent.IsFrozen = true;
+        await _world.PassAsync(seconds: 10);
+        agent.IsFrozen = false;
+        await _world.CatchUpAsync(agent);
+        await agent.StopAsync(kills: false);
+
+        Assert.False(_world.Log.Has("has not responded") || _world.Log.Has("cannot be written"), _world.Log.All);
+    }
+
+    [Fact]
+    public async Task A_cluster_that_was_rolled_back_to_etcd_3_4_is_backed_up()
+    {
+        Write(5);
+        await (await _world.StartAndCatchUpAsync()).StopAsync(kills: false);
+        await File.WriteAllTextAsync(Path.Combine(_world.PathOf("agent"), "agent-cluster-minor"), "5"); // As after a snapshot of 3.5.
+        Etcd.Restore(revision: 3);
+        Etcd.LacksAuthStatus = true;
+
+        await (await _world.StartAndCatchUpAsync()).StopAsync(kills: false);
+
+        Assert.Equal([1, 1], _world.AssertExact());
+    }
+
     [Theory]
     [InlineData("member", 3)]
     [InlineData("agent", 3)]

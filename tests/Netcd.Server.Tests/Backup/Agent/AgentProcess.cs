@@ -16,7 +16,7 @@ internal sealed class AgentProcess : IMemberThreads, IObjectStore, IFileSystem
     private TaskCompletionSource? _thaw;
     private bool _isKilled;
 
-    public AgentProcess(AgentWorld world, string folder)
+    public AgentProcess(AgentWorld world, string folder, bool checksFirst)
     {
         _world = world;
         var options = world.Options with
@@ -31,7 +31,7 @@ internal sealed class AgentProcess : IMemberThreads, IObjectStore, IFileSystem
             Files = this,
         };
         _agent = new BackupAgent(options, world.Clock, world.Log);
-        Running = RunAsync();
+        Running = RunAsync(checksFirst);
     }
 
     public Task Running { get; }
@@ -124,11 +124,12 @@ internal sealed class AgentProcess : IMemberThreads, IObjectStore, IFileSystem
     private SortedDictionary<string, byte[]> Objects =>
         _isKilled || _world.IsBucketDown ? throw new IOException("The bucket does not respond.") : _world.Objects;
 
-    private async Task RunAsync()
+    private async Task RunAsync(bool checksFirst)
     {
         using (_stopping)
         using (_agent)
         {
+            await (checksFirst ? _agent.CheckAsync(_stopping.Token) : Task.CompletedTask);
             await _agent.RunAsync(_stopping.Token);
         }
     }

@@ -69,7 +69,7 @@ internal sealed class AgentWorld : IDisposable
 
     public string PathOf(string name) => _directory.Child(name);
 
-    public AgentProcess Start(string folder = "agent") => new(this, PathOf(folder));
+    public AgentProcess Start(string folder = "agent", bool checksFirst = false) => new(this, PathOf(folder), checksFirst);
 
     public async Task<AgentProcess> StartAndCatchUpAsync(string folder = "agent")
     {

@@ -49,6 +49,9 @@ internal sealed class FakeEtcd
 
     public bool IsDown { get; set; }
 
+    /// <summary>Whether it runs 3.4, which lacks <c>AuthStatus</c>.</summary>
+    public bool LacksAuthStatus { get; set; }
+
     public bool BreaksSnapshots { get; set; }
 
     /// <summary>Whether connections outlive a restore, as those to a gRPC proxy do.</summary>
@@ -197,7 +200,11 @@ internal sealed class FakeEtcd
             RespondAsync(() => new EtcdStatus(etcd.RaftIndex, DbBytes: 100L << 20, UsedBytes: 100L << 20), cancellationToken);
 
         public Task<UsersVersion?> ReadUsersVersionAsync(UsersVersion? last, bool mayUseLog, CancellationToken cancellationToken) =>
-            RespondAsync<UsersVersion?>(() => new((long)etcd._users.Auth.Revision, etcd._users.Auth.IsEnabled), cancellationToken);
+            RespondAsync<UsersVersion?>(
+                () => mayUseLog && etcd.LacksAuthStatus
+                    ? throw new EtcdException("unknown method AuthStatus") { IsUnimplemented = true }
+                    : new((long)etcd._users.Auth.Revision, etcd._users.Auth.IsEnabled),
+                cancellationToken);
 
         public Task<long> ReadGrantedTtlAsync(long lease, CancellationToken cancellationToken) =>
             RespondAsync(() => etcd.Leases.GetValueOrDefault(lease), cancellationToken);

@@ -12,6 +12,12 @@ public sealed class BackupAgent : IDisposable
     /// <summary>How long the start waits for a member that serves, as during an election.</summary>
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(5);
 
+    /// <summary>A silent object store fails a request only after most of a minute, in which etcd may compact.</summary>
+    private static readonly TimeSpan RecordingDelay = TimeSpan.FromSeconds(1);
+
+    /// <summary>The first request to a sound object store may take seconds, so only a longer wait is logged.</summary>
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(15);
+
     private static readonly TimeSpan RetryDelayMin = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan StandbyInterval = TimeSpan.FromSeconds(20);
@@ -47,24 +53,17 @@ public sealed class BackupAgent : IDisposable
         _agent.Folder.RequireRoom(2 * dbBytes);
         try
         {
-            await _agent.Threads.Run(() => _agent.Archive.Probe(MemberId.None));
-            using var stored = new StoredTimeline(_agent, cancellationToken);
-            await _agent.Threads.Run(() => stored.FindEnd(cluster));
-        }
-        catch (IOException failure) when (failure is not ArchiveException)
-        {
-            // If this folder has worked with that URL, the object store is only down, and the agent must keep following etcd.
-            if (_agent.Backlog.Timeline is null)
+            await CheckStoreAsync(cluster, cancellationToken);
+            await _clusters.FindOwnAsync(cancellationToken);
+            if (_agent.Options.HasCredentials)
             {
-                throw new IOException($"--backup-url cannot be used: {failure.Message}", failure);
+                await CheckMembersAsync(triesSnapshot: true, cancellationToken); // Last, since a unit repeats a start that fails.
             }
         }
-
-        await _clusters.FindOwnAsync(cancellationToken);
-
-        if (_agent.Options.HasCredentials)
+        catch
         {
-            await CheckMembersAsync(triesSnapshot: true, cancellationToken); // Last, since a unit repeats a start that fails.
+            await _recorder.StopAsync();
+            throw;
         }
     }
 
@@ -96,6 +95,44 @@ public sealed class BackupAgent : IDisposable
     {
         _agent.Archive.Dispose();
         _agent.Folder.Dispose();
+    }
+
+    /// <summary>If the folder has worked with that URL, the object store is only down, and the agent must keep following etcd.</summary>
+    private async Task CheckStoreAsync(ulong cluster, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var probe = _agent.Threads.Run(() => _agent.Archive.Probe(MemberId.None));
+            if (await IsPendingAfterAsync(probe, RecordingDelay))
+            {
+                _recorder.StartQuietly();
+            }
+
+            if (await IsPendingAfterAsync(probe, SilenceMax - RecordingDelay))
+            {
+                AgentLog.StoreIsSilent(_agent.Logger, SilenceMax.TotalSeconds);
+                _recorder.Start();
+            }
+
+            await probe;
+            using var stored = new StoredTimeline(_agent, cancellationToken);
+            await _agent.Threads.Run(() => stored.FindEnd(cluster));
+        }
+        catch (IOException failure) when (failure is not ArchiveException)
+        {
+            if (_agent.Backlog.Timeline is null)
+            {
+                throw new IOException($"--backup-url cannot be used: {failure.Message}", failure);
+            }
+
+            _recorder.Start();
+        }
+
+        async Task<bool> IsPendingAfterAsync(Task call, TimeSpan time)
+        {
+            await call.WaitAsync(time, _agent.Time, CancellationToken.None).ConfigureAwait(AgentContext.IgnoreFailure);
+            return !call.IsCompleted;
+        }
     }
 
     private async Task<(ulong Cluster, long DbBytes)> CheckMembersAsync(bool triesSnapshot, CancellationToken cancellationToken)

@@ -46,6 +46,9 @@ public sealed class EtcdException(string message) : IOException(message)
     /// <summary>Whether the member has refused the agent's user, as every member will.</summary>
     public bool IsRefusal { get; init; }
 
+    /// <summary>Whether the member's release lacks the call. Only then is the connection still of use.</summary>
+    public bool IsUnimplemented { get; init; }
+
     /// <summary>The compaction that has ended a watch; 0 for none.</summary>
     internal long CompactedRevision { get; init; }
 }

@@ -14,13 +14,25 @@ internal sealed class OutageRecorder(AgentContext agent, SnapshotTaker taker)
     private (CancellationTokenSource End, Task Task)? _running;
     private long _compactedRevision;
     private bool _needsSnapshot;
+    private bool _hasLogged;
 
-    /// <summary>Starts it, unless it runs, or the backlog continues no timeline.</summary>
+    /// <summary>Starts it after a failure of the object store, and logs that once.</summary>
     public void Start()
+    {
+        StartQuietly();
+        if (_running is not null && !_hasLogged)
+        {
+            MemberLog.AgentRecords(agent.Logger, agent.Folder.Path);
+            _hasLogged = true;
+        }
+    }
+
+    /// <summary>Starts it, unless it runs, or the backlog continues no timeline. The object store may only be slow.</summary>
+    public void StartQuietly()
     {
         if (_running is null && agent.Backlog.Timeline is var (cluster, _))
         {
-            MemberLog.AgentRecords(agent.Logger, agent.Folder.Path);
+            _hasLogged = false;
             (_compactedRevision, _needsSnapshot) = (0, false);
             var end = new CancellationTokenSource();
             _running = (end, RunAsync(cluster, end.Token));

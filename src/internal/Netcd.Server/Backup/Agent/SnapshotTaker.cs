@@ -54,8 +54,21 @@ internal sealed class SnapshotTaker
     /// <summary>The version of the users and roles in the backup; null if it is not known.</summary>
     public UsersVersion? UsedUsers { get; private set; }
 
-    public Task<UsersVersion?> ReadUsersAsync(IEtcdConnection etcd, UsersVersion? last, CancellationToken cancellationToken) =>
-        etcd.ReadUsersVersionAsync(last, mayUseLog: _clusterMinor >= 5, cancellationToken);
+    public async Task<UsersVersion?> ReadUsersAsync(IEtcdConnection etcd, UsersVersion? last, CancellationToken cancellationToken)
+    {
+        var mayUseLog = _clusterMinor >= 5;
+        try
+        {
+            return await etcd.ReadUsersVersionAsync(last, mayUseLog, cancellationToken);
+        }
+        catch (EtcdException failure) when (failure.IsUnimplemented && mayUseLog)
+        {
+            // The cluster was rolled back to 3.4. The next snapshot tells its version again.
+            _clusterMinor = 0;
+            _agent.Folder.WriteNote(VersionNote, _clusterMinor);
+            return await etcd.ReadUsersVersionAsync(last, mayUseLog: false, cancellationToken);
+        }
+    }
 
     /// <summary>Records that the backup has the users and roles of a snapshot.</summary>
     public void MarkUsed(long timeMs, UsersVersion? users)

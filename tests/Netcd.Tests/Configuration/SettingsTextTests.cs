@@ -68,7 +68,8 @@ public sealed class SettingsTextTests : IDisposable
     [InlineData("--name=n1", false)]
     public void The_check_says_what_a_limit_of_WAL_files_costs(string argument, bool warns) => Assert.Equal(
         warns,
-        FlagCheck.Run(Check(argument), directory: null).Any(static finding => finding.Text.Contains("absent member", StringComparison.Ordinal)));
+        FlagCheck.Run(Check(argument), directory: null)
+            .Any(static finding => finding.Text.Contains("absent member", StringComparison.Ordinal)));
 
     [Fact]
     public void Valid_settings_are_shown_despite_errors()

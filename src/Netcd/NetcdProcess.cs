@@ -433,6 +433,12 @@ internal sealed class NetcdProcess : IDisposable
             HostLog.V2DataIsHidden(_logger);
         }
 
+        if (member.V3.IsAuthEnabled && _settings is { ServesV2: true, IsV2Requested: false, IsDiscoveryService: false }
+            && V2Rollback.HasData(member.V2Store))
+        {
+            HostLog.V2DataIsClosed(_logger);
+        }
+
         WriteReady();
     }
 

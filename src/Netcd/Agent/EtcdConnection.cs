@@ -211,6 +211,7 @@ internal sealed class EtcdConnection : IEtcdConnection
         return new EtcdException($"{Endpoint}: {failure.Message}{advice}")
         {
             IsRefusal = isRefusal,
+            IsUnimplemented = failure.Status == StatusCode.Unimplemented,
             NeedsSnapshot = failure.Status == StatusCode.ResourceExhausted && failure.Message.Contains("message", StringComparison.Ordinal),
         };
     }

@@ -177,6 +177,23 @@ public sealed class CorruptionCheckTests
         }
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_emptied_store_passes_the_initial_check_beside_etcds_that_still_compact(bool arePeersEtcds)
+    {
+        await using var cluster = await BootstrapAsync(new CorruptionCheckOptions { ChecksAtStart = true }, "a", "b", "c");
+        await EmptyAsync(cluster);
+        await cluster.TickAsync(2);
+        await cluster.StopAsync("a");
+        cluster.Network.Status = arePeersEtcds ? [] : MemoryNetwork.NetcdStatus;
+        ServeOtherHashes(cluster);
+
+        var refusal = await Record.ExceptionAsync(() => cluster.StartAsync("a", static options => options with { Repairs = false }));
+
+        Assert.Equal(arePeersEtcds ? null : typeof(MemberStartException), refusal?.GetType());
+    }
+
     /// <summary>Compacts, and deletes the only key.</summary>
     private static async Task EmptyAsync(RunningCluster cluster)
     {

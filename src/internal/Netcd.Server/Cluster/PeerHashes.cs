@@ -32,6 +32,11 @@ internal sealed class PeerHashes(MemberId self, ClusterId cluster, Func<ClusterV
             .ToDictionary(static pair => pair.First.Id, static pair => pair.Second!);
     }
 
+    /// <summary>Asks whether a member serves no status of netcd. For a start, at which no peer has been probed.</summary>
+    public async Task<bool> IsEtcdAsync(MemberId peer, TimeSpan timeout, CancellationToken cancellationToken) =>
+        (await Task.WhenAll(currentView().Members[peer].PeerUrls.Select(url => inquiry.GetStatusAsync(url, timeout, cancellationToken))))
+            .Any(static status => status is []);
+
     /// <summary>Queries one member. Returns null if it is unreachable, or has not reached the revision, or has compacted it.</summary>
     public Task<RemoteHash?> FetchAsync(MemberRecord other, long revision, TimeSpan timeout, CancellationToken cancellationToken) =>
         inquiry.GetHashAsync(other, cluster, revision, timeout, cancellationToken);

@@ -804,6 +804,10 @@ internal static partial class MemberLog
         Message = "the backup cannot be written, so etcd's revisions wait in {Folder}")]
     public static partial void AgentRecords(ILogger logger, string folder);
 
+    [LoggerMessage(EventId = 7600, Level = LogLevel.Warning,
+        Message = "the object store of --backup-url has not responded for {Seconds} s, and the agent keeps trying")]
+    public static partial void AgentStoreIsSilent(ILogger logger, double seconds);
+
     [LoggerMessage(EventId = 7511, Level = LogLevel.Error,
         Message = "--endpoints lead only to another cluster, {Cluster}, which gets a history of its own. History {History} waits for its "
             + "cluster until it is dismissed")]

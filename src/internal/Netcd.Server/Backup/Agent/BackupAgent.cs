@@ -110,7 +110,7 @@ public sealed class BackupAgent : IDisposable
 
             if (await IsPendingAfterAsync(probe, SilenceMax - RecordingDelay))
             {
-                AgentLog.StoreIsSilent(_agent.Logger, SilenceMax.TotalSeconds);
+                MemberLog.AgentStoreIsSilent(_agent.Logger, SilenceMax.TotalSeconds);
                 _recorder.Start();
             }
 

@@ -17,6 +17,14 @@ internal static class InitialCorruptionCheck
         MemberLog.InitialCheckStarts(logger);
         var hash = store.HashChecksums(revision: 0, out _, cancellationToken)!.Value; // The current revision always has one.
         var others = await peers.FetchAllAsync(hash.Revision, timeout, cancellationToken);
+        foreach (var (peer, _) in others.Where(other => hash.IsOfEmptiedStore && other.Value.Hash != hash.Hash).ToArray())
+        {
+            if (await peers.IsEtcdAsync(peer, timeout, cancellationToken))
+            {
+                others.Remove(peer);
+            }
+        }
+
         if (peers.Compare(hash.Hash, hash.Compacted, others) is not { } dispute)
         {
             MemberLog.InitialCheckPassed(logger);

@@ -101,6 +101,11 @@ spec:
             - --data-dir=/var/lib/etcd/data
             - --listen-client-urls={{ $scheme }}://0.0.0.0:2379
             - --advertise-client-urls={{ $scheme }}://{{ $host }}:2379
+            {{- if not (contains "ETCD_HOST_WHITELIST" (toJson .Values.extraEnv)) }}
+            {{- $service := printf "%s.%s.svc" $name .Release.Namespace }}
+            # "*" allows every name, as by default. Under the others, a browser is served too.
+            - --host-whitelist=*,{{ $name }},{{ $service }},{{ $service }}.{{ .Values.clusterDomain }}
+            {{- end }}
             - --listen-peer-urls={{ $scheme }}://0.0.0.0:2380
             - --initial-advertise-peer-urls={{ $scheme }}://{{ $host }}:2380
             - --listen-metrics-urls=http://0.0.0.0:2381

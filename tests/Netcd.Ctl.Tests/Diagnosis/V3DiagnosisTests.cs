@@ -185,6 +185,21 @@ public sealed class V3DiagnosisTests(BothApisFixture members) : IClassFixture<Bo
         Assert.Equal(expected, V3Diagnosis.CheckCompaction(metrics).SingleOrDefault()?.Text.Split("because ")[1]);
     }
 
+    [Theory]
+    [InlineData(true, 0, true)]
+    [InlineData(true, 1, false)]
+    [InlineData(false, 0, false)]
+    public void Different_hashes_prove_nothing_only_if_no_member_has_a_key_and_one_is_an_etcd(bool isEtcd, int keys, bool expected)
+    {
+        var netcd = ProbeOf(keys: 0) with { Netcd = new("1.0.0", "abc", servesV3: true, isV3AuthEnabled: false) };
+
+        Assert.Equal(expected, V3Diagnosis.IsEmptyBesideEtcd([netcd, ProbeOf(keys) with { Netcd = isEtcd ? null : netcd.Netcd }]));
+
+        static MemberProbeResult ProbeOf(int keys) => new(
+            new Uri("http://127.0.0.1:1"), new("3.5.30", "3.5.0"), IsHealthy: true, HasSpaceAlarm: false, ClockSkew: null,
+            MemberHealthMetrics.Parse($"etcd_debugging_mvcc_keys_total {keys}\n"));
+    }
+
     [Fact]
     public void Doctor_names_the_risks_of_a_mixed_cluster_and_of_no_other()
     {

@@ -106,6 +106,10 @@ internal static class V3Diagnosis
         }
     }
 
+    /// <summary>While a store has no key, etcd's hash covers the records that its compaction has yet to remove.</summary>
+    internal static bool IsEmptyBesideEtcd(IReadOnlyList<MemberProbeResult> voters) =>
+        voters.All(static member => member.Metrics.V3Keys == 0) && voters.Any(static member => member.Netcd is null);
+
     /// <summary>Logs in even if a certificate or a guest may do all that the other checks need.</summary>
     private static async Task<Finding?> CheckLoginAsync(NetcdClientOptions cluster, MemberProbeResult probe)
     {
@@ -162,7 +166,8 @@ internal static class V3Diagnosis
         {
             [var all] when all.Count() == voters.Length =>
                 [new(FindingLevel.Good, $"All {compared} have the same v3 hash at revision {revision}")],
-            [] or [_] => [new(FindingLevel.Warning, "Not all v3 hashes are compared: a member is down or compacting", "Run doctor again.")],
+            _ when groups.Length < 2 || IsEmptyBesideEtcd([.. voters.Select(static member => member.Probe)]) =>
+                [new(FindingLevel.Warning, "Not all v3 hashes are compared: a member is down or compacting", "Run doctor again.")],
             _ =>
             [
                 new(

@@ -40,7 +40,7 @@ internal sealed record PastKeys(KeySelection Selection, RegistryKeys? Registry)
 
         var registry = RegistryKeys.Of(range.Key.ToByteArray());
         Task<List<StoredObject>>? read = null;
-        var only = await NamespaceFlags.ResolveOnlyAsync(call, space, () => read ??= definitions(registry));
+        var only = await NamespaceFlags.ResolveOnlyAsync(call, registry, space, () => read ??= definitions(registry));
         var selection = only is [] ? registry.SelectNamespace(space) : KeySelection.Of(only.Select(registry.Encode));
         return new(selection, registry) { Namespace = space.Name, Only = only };
     }

@@ -109,7 +109,7 @@ internal static class UndoCommand
 
         var registry = new Registry(client, RegistryKeys.Of(prefix));
         var only = await NamespaceFlags.ResolveOnlyAsync(
-            call, key, () => registry.ListAsync(ObjectKey.Definitions, space: "").ToListAsync().AsTask());
+            call, registry.Keys, key, () => registry.ListAsync(ObjectKey.Definitions, space: "").ToListAsync().AsTask());
         return await UndoSource.RunAsync(
             call, client, ArgumentBytes.Encode(registry.Prefix),
             source => new NamespaceUndo(call, UndoContext.Of(call, registry, source), key, only).RunAsync(pointInTime, options));

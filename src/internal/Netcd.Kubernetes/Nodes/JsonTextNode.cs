@@ -64,6 +64,9 @@ internal sealed class JsonTextNode(ReadOnlyMemory<byte> content) : ObjectNode
     public override ObjectNode WithText(string field, string text) =>
         With(field, new JsonTextNode(Encoding.UTF8.GetBytes($"\"{JsonEncodedText.Encode(text)}\"")));
 
+    public override ObjectNode WithNumber(string field, long number) =>
+        With(field, new JsonTextNode(Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture))));
+
     public override ObjectNode WithTime(string field, DateTimeOffset time) =>
         WithText(field, time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture));
 

@@ -30,6 +30,8 @@ public abstract class ObjectNode
 
     public abstract ObjectNode WithText(string field, string text);
 
+    public abstract ObjectNode WithNumber(string field, long number);
+
     /// <summary>Sets a <c>MicroTime</c>.</summary>
     public abstract ObjectNode WithTime(string field, DateTimeOffset time);
 }

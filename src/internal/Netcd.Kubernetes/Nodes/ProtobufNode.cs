@@ -59,6 +59,8 @@ internal sealed class ProtobufNode(ReadOnlyMemory<byte> content, ApiType? type =
 
     public override ObjectNode WithText(string field, string text) => WithBytes(field, Encoding.UTF8.GetBytes(text));
 
+    public override ObjectNode WithNumber(string field, long number) => With(field, new ProtobufNode(default, varint: (ulong)number));
+
     public override ObjectNode WithTime(string field, DateTimeOffset time) => With(
         field,
         new ProtobufNode(default).With(Seconds, new ProtobufNode(default, varint: (ulong)time.ToUnixTimeSeconds()))

@@ -1,6 +1,8 @@
+using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Tests.Differential;
+using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 using Netcd.TestKit.Processes;
 
 using TestMember = Netcd.Ctl.Tests.BothApisFixture.TestMember;
@@ -51,6 +53,22 @@ internal sealed class TestRegistry : IDisposable
 
     public async Task<long> PutBytesAsync(string key, byte[] value) => (await Member.V3.Keys.PutAsync(
         new PutRequest { Key = ByteString.CopyFromUtf8(Prefix + key), Value = ByteString.CopyFrom(value) })).Header.Revision;
+
+    /// <summary>Stores an object as JSON. Its name and namespace come from the key, and its name is also its UID.</summary>
+    /// <param name="key">Below <see cref="Prefix"/>, unless it begins with a slash.</param>
+    /// <param name="type">Such as <c>batch/v1 Job</c>.</param>
+    /// <param name="fields">The other fields, in JSON with single quotes. Those of <c>metadata</c> are added to the name.</param>
+    public async Task<long> PutJsonAsync(string key, string type, string fields = "")
+    {
+        var path = key.StartsWith('/') ? key : Prefix + key;
+        var name = ObjectKey.Parse(path[(path.IndexOf('/', startIndex: 1) + 1)..])!.Value;
+        var tree = JsonNode.Parse($"{{{fields.Replace('\'', '"')}}}")!;
+        (tree["apiVersion"], tree["kind"]) = (type.Split(' ')[0], type.Split(' ')[1]);
+        var metadata = tree["metadata"] ??= new JsonObject();
+        (metadata["name"], metadata["namespace"]) = (name.Name, name.Namespace);
+        metadata["uid"] ??= name.Name;
+        return (await Member.PutAsync(path, tree.ToJsonString())).Header.Revision;
+    }
 
     public Task<long> DefineAsync(string plural, string version) => PutAsync(
         $"{Definitions}/{plural}.example.com", Manifest.Of(plural, spec: new((7, "versions[]", new Manifest((1, "name", version))))));

@@ -27,6 +27,9 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
     /// <summary>Selects keys of the range that are left as they are.</summary>
     public Func<ByteString, bool> Spares { get; set; } = static _ => false;
 
+    /// <summary>Gets the present and the old version of a key, and returns what to write.</summary>
+    public Func<KeyValue, KeyValue, KeyValue> Adapt { get; set; } = static (_, old) => old;
+
     public V3KeyRange Range { get; } = isExact ? V3KeyRange.Of(prefix) : V3KeyRange.Prefix(prefix);
 
     /// <summary>The keys that the cluster had at the start.</summary>
@@ -125,7 +128,7 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
                 }
 
                 var isKept = hasWanted && wanted.Current.Key == present.Key;
-                yield return (present, isKept ? wanted.Current : null);
+                yield return (present, isKept ? Adapt(present, wanted.Current) : null);
                 hasWanted = isKept ? wanted.MoveNext() : hasWanted;
             }
         }

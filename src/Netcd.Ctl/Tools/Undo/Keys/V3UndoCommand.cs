@@ -54,16 +54,19 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
             : null;
         wanted = exact is null ? wanted : [await exact.CheckAsync()];
 
+        var keys = undo.StartKeys.Concat(wanted.Select(static old => old.Key));
+        var registries = registry is not null ? [registry] : _isExact ? [] : Registry.ListAmong(client, keys);
+        var live = new LiveObjects(registries);
+        undo.Adapt = live.Adapt;
+
         using var user = new NetcdClient(options);
         await UndoChecks.RequireRoomAsync(
             call, user, Encoding.UTF8.GetString(prefix), _report, room => _report.RehearseAsync(room.Add, UndoAsync));
-        var keys = undo.StartKeys.Concat(wanted.Select(static old => old.Key));
         if (_guardsNeighbours && keys.Any(IsNeighbour))
         {
             await RefuseNeighboursAsync(UndoAsync);
         }
 
-        var registries = registry is not null ? [registry] : _isExact ? [] : Registry.ListAmong(client, keys);
         var pause = new ControllerPause(call, _report);
         foreach (var one in registries)
         {
@@ -71,6 +74,11 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
         }
 
         undo.Spares = key => !_isExact && (pause.IsLease(key) || (IsNeighbour(key) && !_report.IsDryRun));
+        if (registries is not [])
+        {
+            await RefuseOldStatusAsync(live, UndoAsync);
+        }
+
         var isRewind = !_isExact && registries is not [];
         var needsRestart = isRewind
             ? await ConfirmRewindAsync(UndoAsync, isInNamespace: registry?.Keys.Decode([.. prefix, (byte)'x']) is { Namespace.Length: > 0 })
@@ -142,6 +150,36 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
         }
     }
 
+    private async Task RefuseOldStatusAsync(LiveObjects live, Func<Task> undo)
+    {
+        var overwritten = new List<(ByteString, string)>();
+        await _report.RehearseAsync(
+            (key, present, wanted) =>
+            {
+                if (present is not null && wanted is not null && LiveUpdate.FindObstacle(Read(present), Read(wanted)) is { } obstacle)
+                {
+                    overwritten.Add((ByteString.CopyFrom(ArgumentBytes.Encode(key)), obstacle));
+                }
+            },
+            undo);
+        if (await live.FindRewoundAsync(overwritten) is not [var first, .. var others])
+        {
+            return;
+        }
+
+        var problem = $"{first}, so undo cannot keep its live status{(others is [] ? "" : $", nor that of {others.Count} more")}. With an "
+            + "old status, a finished job may run again, and an operator may miss the change";
+        if (call.Flags.Switch("allow-conflicts"))
+        {
+            _report.Note($"Warning: {problem}.");
+        }
+        else
+        {
+            _report.Refuse(
+                ExitCode.ServerError, $"{problem}. Revert the change with kubectl. To write the old status too, add --allow-conflicts.");
+        }
+    }
+
     /// <summary>A forgotten <c>--namespace</c> must not cost all newer objects of the cluster.</summary>
     /// <param name="undo">Is rehearsed.</param>
     /// <param name="isInNamespace">Whether the prefix names a namespace, so that a script has not forgotten it.</param>
@@ -178,8 +216,10 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoS
 
         static (string Uid, bool IsTerminating) LifeOf(byte[] value)
         {
-            var stored = new StoredObject(key: default, new() { Value = ByteString.CopyFrom(value) });
+            var stored = Read(value);
             return (stored.Uid, stored.IsTerminating);
         }
     }
+
+    private static StoredObject Read(byte[] value) => new(key: default, new() { Value = UnsafeByteOperations.UnsafeWrap(value) });
 }

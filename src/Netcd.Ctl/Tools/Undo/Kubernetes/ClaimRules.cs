@@ -20,6 +20,11 @@ internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived
 
     public static bool IsRetained(StoredObject? volume) => PolicyOf(volume) == "Retain";
 
+    /// <summary>Whether its data goes with its claim.</summary>
+    public static bool IsReclaimed(StoredObject volume) => PolicyOf(volume) is "Delete" or "Recycle";
+
+    public static string HolderUidOf(StoredObject volume) => volume.Spec?[ClaimRef]?["uid"]?.Text ?? "";
+
     public static ObjectKey? HolderOf(StoredObject? volume) => volume?.Spec?[ClaimRef] is { } holder
         ? new ObjectKey(ObjectKey.Claims, holder["namespace"]?.Text ?? "", holder["name"]?.Text ?? "")
         : null;
@@ -62,8 +67,6 @@ internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived
 
     private static string? PolicyOf(StoredObject? volume) => volume?.Spec?["persistentVolumeReclaimPolicy"]?.Text;
 
-    private static string HolderUidOf(StoredObject volume) => volume.Spec?[ClaimRef]?["uid"]?.Text ?? "";
-
     /// <summary>A claim without its volume still comes back, or its stateful set would start on an empty one.</summary>
     private void CheckVolume(PlannedObject claim, ObjectKey key, StoredObject? volume)
     {
@@ -90,9 +93,9 @@ internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived
         {
             claim.Conflict($"its volume {key.Name} is now claimed by {other.Namespace}/{other.Name}", context.AllowsConflicts);
         }
-        else if (PolicyOf(volume) is ("Delete" or "Recycle") and var policy)
+        else if (IsReclaimed(volume))
         {
-            claim.Warn($"its volume {key.Name} has the reclaim policy {policy}, so its contents may be gone");
+            claim.Warn($"its volume {key.Name} has the reclaim policy {PolicyOf(volume)}, so its contents may be gone");
         }
     }
 

@@ -37,6 +37,12 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
             return wanted.Pair;
         }
 
+        if (present is not null && LiveUpdate.Of(present, wanted) == present)
+        {
+            report.Note($"Note: {SingleLine.Escape(wanted.Key.KindAndName)} differs only in what undo keeps, such as its status.");
+            return wanted.Pair;
+        }
+
         RestoresUid = present?.Uid != wanted.Uid;
         CancelsDeletion = !RestoresUid && present is { IsTerminating: true } && !wanted.IsTerminating;
         if (present is null)
@@ -59,6 +65,7 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
             Conflict($"its owner {owner.Kind} {owner.Name} is missing, or has another UID, so the garbage collector would delete it");
         }
 
+        await CheckReclaimAsync();
         await EncryptionKeys.CheckAsync(context, [_planned]);
         await _addresses.CheckAsync([_planned], context.AllowsConflicts);
         if (_planned.State == UndoState.Failed)
@@ -104,6 +111,18 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
                 .SelectMany(resource => context.Registry.ListAsync(resource, wanted.Key.Namespace))
                 .Where(static one => one.IsTerminating).Select(static one => one.Key).ToListAsync();
             PendingDeletions.Apply(context, _alone, [_planned], pending);
+        }
+    }
+
+    /// <summary>The volume may have been retained since, or bound to a new claim.</summary>
+    private async Task CheckReclaimAsync()
+    {
+        if (wanted.Key.Resource == ObjectKey.Volumes && ClaimRules.IsReclaimed(wanted) && ClaimRules.HolderOf(wanted) is { } holder
+            && ClaimRules.HolderUidOf(wanted) is { Length: > 0 } uid
+            && await context.Registry.GetAsync(holder) is var claim && (claim is null || (claim.IsReadable && claim.Uid != uid)))
+        {
+            Conflict($"its claim {holder.Namespace}/{holder.Name} of that time is gone, so its reclaim policy would delete the data. "
+                + "Put the claim back first");
         }
     }
 

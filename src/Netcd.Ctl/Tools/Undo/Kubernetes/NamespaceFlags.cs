@@ -20,7 +20,8 @@ internal static class NamespaceFlags
         };
 
     /// <summary>Returns the objects that <c>--only</c> names; none without the flag.</summary>
-    public static async Task<List<ObjectKey>> ResolveOnlyAsync(Invocation call, ObjectKey space, Func<Task<List<StoredObject>>> definitions)
+    public static async Task<List<ObjectKey>> ResolveOnlyAsync(
+        Invocation call, RegistryKeys keys, ObjectKey space, Func<Task<List<StoredObject>>> definitions)
     {
         var objects = new List<ObjectKey>();
         foreach (var text in call.Flags.List("only"))
@@ -30,7 +31,7 @@ internal static class NamespaceFlags
                 throw ArchiveFlags.Error($"--only takes a kind and a name, such as deployments/web, and not \"{SingleLine.Escape(text)}\"");
             }
 
-            var resource = await ResourceNames.ResolveAsync(kind, definitions);
+            var resource = await ResourceNames.ResolveAsync(kind, keys, definitions);
             objects.Add(resource == space.Resource && name == space.Name ? space : new ObjectKey(resource, space.Name, name));
         }
 

@@ -86,7 +86,7 @@ internal sealed class NamespaceReport(Invocation call, UndoContext context, Undo
             UndoState.LeftOut => "leftOut",
             _ => "failed",
         });
-        json.WriteString("key", RawText.Printable($"{context.Registry.Prefix}{planned.Key}"));
+        json.WriteString("key", RawText.Printable(context.Registry.Keys.PathOf(planned.Key)));
         json.WriteString("kind", RawText.Printable(planned.Key.Kind));
         json.WriteString("name", RawText.Printable(planned.Key.Name));
         json.WriteString("note", RawText.Printable(planned.Note));

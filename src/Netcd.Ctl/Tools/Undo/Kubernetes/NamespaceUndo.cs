@@ -136,7 +136,7 @@ internal sealed class NamespaceUndo(Invocation call, UndoContext context, Object
         {
             foreach (var planned in objects.Where(static one => one.State == UndoState.Create))
             {
-                room.Add($"{Registry.Prefix}{planned.Key}", present: null, planned.Wanted.Pair.Value.ToByteArray());
+                room.Add(Registry.Keys.PathOf(planned.Key), present: null, planned.Wanted.Pair.Value.ToByteArray());
             }
 
             return Task.CompletedTask;

@@ -26,6 +26,7 @@ internal sealed class Registry(NetcdV3Client client, RegistryKeys keys)
     /// <remarks>It looks in the cluster, and then in the source, because the mistake may have deleted the marker too.</remarks>
     public static async Task<Registry?> FindAsync(NetcdV3Client client, UndoSource source, string key)
     {
+        key = $"{key}/".StartsWith(RegistryKeys.OpenShiftPrefix, StringComparison.Ordinal) ? RegistryKeys.PrefixOnOpenShift : key;
         ByteString[] markers =
         [
             .. from end in Enumerable.Range(start: 0, key.Length).Reverse() // The longest prefix wins.
@@ -76,10 +77,10 @@ internal sealed class Registry(NetcdV3Client client, RegistryKeys keys)
         }
     }
 
-    /// <summary>Lists the keys below a path, without their values.</summary>
+    /// <summary>Lists the keys below a path, or all if that is empty, without their values.</summary>
     public IAsyncEnumerable<ObjectKey> ListKeysAsync(string path)
     {
-        var range = V3KeyRange.Prefix(ArgumentBytes.Encode(Prefix + path));
+        var range = path == "" ? keys.Range : V3KeyRange.Prefix(ArgumentBytes.Encode(Prefix + path));
         return client.Keys.RangePagesAsync(new() { Key = range.Key, RangeEnd = range.End, KeysOnly = true })
             .SelectMany(page => page.Kvs.Select(pair => keys.Decode(pair.Key.Span)).OfType<ObjectKey>());
     }

@@ -46,7 +46,7 @@ internal static class ResourceNames
 
     /// <summary>Returns the <see cref="ObjectKey.Resource"/> of a kind. An unknown kind is taken as a plural.</summary>
     /// <exception cref="CommandException">Several resource definitions have that name.</exception>
-    public static async Task<string> ResolveAsync(string typed, Func<Task<List<StoredObject>>> listDefinitions)
+    public static async Task<string> ResolveAsync(string typed, RegistryKeys keys, Func<Task<List<StoredObject>>> listDefinitions)
     {
         var kind = typed.ToLowerInvariant();
         if (Array.Find(BuiltIn, resource => Matches(kind, resource.Group, resource.Names)).Names is [var plural, ..])
@@ -56,6 +56,13 @@ internal static class ResourceNames
 
         var definitions = (await listDefinitions()).Where(definition => Defines(definition, kind))
             .Select(static definition => definition.Key.Name).ToList();
+        if (keys.IsOnOpenShift
+            && ObjectKey.OfOpenShift.FirstOrDefault(one => Matches(kind, one.Group, one.Names)) is (var group, [var own, ..])
+            && !definitions.Contains($"{own}.{group}"))
+        {
+            return ObjectKey.OpenShift + own;
+        }
+
         return definitions.Count > 1 && !definitions.Contains(kind)
             ? throw ArchiveFlags.Error(SingleLine.Escape($"--only {typed} is ambiguous. Give {string.Join(" or ", definitions)}"))
             : ObjectKey.ResourceOf(definitions is [var only] ? only : kind);

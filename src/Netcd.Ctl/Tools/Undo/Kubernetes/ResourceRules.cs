@@ -65,7 +65,8 @@ internal sealed class ResourceRules(UndoContext context, ArchivedNamespace archi
     {
         "pods" => one.Status?["phase"]?.Text is "Succeeded" or "Failed",
         "jobs" => one.Status?.Items("conditions").Any(
-            static found => found["type"]?.Text is "Complete" or "Failed" && found["status"]?.Text == "True") == true,
+            static found => found["type"]?.Text is "Complete" or "Failed" or "SuccessCriteriaMet" or "FailureTarget"
+                && found["status"]?.Text == "True") == true,
         _ => false,
     };
 

@@ -11,5 +11,5 @@ namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 internal sealed record UndoContext(Registry Registry, UndoSource Source, UndoSteps Steps, bool AllowsConflicts)
 {
     public static UndoContext Of(Invocation call, Registry registry, UndoSource source) =>
-        new(registry, source, new UndoSteps(call, registry.Prefix), call.Flags.Switch("allow-conflicts"));
+        new(registry, source, new UndoSteps(call, registry.Keys), call.Flags.Switch("allow-conflicts"));
 }

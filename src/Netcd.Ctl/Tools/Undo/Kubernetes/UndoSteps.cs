@@ -7,7 +7,7 @@ using Netcd.Server.Repair;
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
 /// <summary>What is left for the operator to do. Each step is a reason, and commands to paste.</summary>
-internal sealed partial class UndoSteps(Invocation call, string prefix)
+internal sealed partial class UndoSteps(Invocation call, RegistryKeys keys)
 {
     /// <summary>The last step of an undo that has created an object, unless a <see cref="ControllerPause"/> has taken it.</summary>
     public const string Restart = "Last, restart kube-controller-manager on each control plane node, as docs/undo.md shows: it has no "
@@ -44,10 +44,13 @@ internal sealed partial class UndoSteps(Invocation call, string prefix)
 
     public void Clear() => _lines.Clear();
 
-    public string UndoKey(ObjectKey key, long revision) => Undo([$"{prefix}{key}", "--exact", "--revision", $"{revision}"]);
+    public string UndoKey(ObjectKey key, long revision) => Undo([keys.PathOf(key), "--exact", "--revision", $"{revision}"]);
 
     public string UndoNamespace(string name, long revision, params IEnumerable<ObjectKey> only) => Undo(
-        [prefix, "--namespace", name, "--revision", $"{revision}", .. only.SelectMany(static key => new[] { "--only", key.KindAndName })]);
+    [
+        keys.Prefix, "--namespace", name, "--revision", $"{revision}",
+        .. only.SelectMany(static key => new[] { "--only", key.KindAndName }),
+    ]);
 
     private static string Join(IEnumerable<string> words) => SingleLine.Escape(string.Join(' ', words.Select(DamageAdvice.Quote)));
 

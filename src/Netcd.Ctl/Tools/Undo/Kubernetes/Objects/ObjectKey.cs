@@ -16,18 +16,36 @@ internal readonly record struct ObjectKey(string Resource, string Namespace, str
     public const string StatefulSets = "statefulsets";
     public const string Definitions = "apiextensions.k8s.io/customresourcedefinitions";
 
+    /// <summary>Begins each resource that OpenShift's own API server stores, as if its prefix were a group.</summary>
+    public const string OpenShift = "openshift.io/";
+
     private static readonly (string Resource, string Kind)[] Renamed =
     [
         (Services, "services"), (Endpoints, "endpoints"), ("controllers", "replicationcontrollers"), ("ingress", "ingresses"),
         (Nodes, "nodes"),
     ];
 
+    /// <summary>The resources of OpenShift's own API server that a namespace can contain: the group, the plural, and other names.</summary>
+    public static IReadOnlyList<(string Group, string[] Names)> OfOpenShift { get; } =
+    [
+        ("apps.openshift.io", ["deploymentconfigs", "deploymentconfig", "dc"]),
+        ("build.openshift.io", ["buildconfigs", "buildconfig", "bc"]),
+        ("build.openshift.io", ["builds", "build"]),
+        ("image.openshift.io", ["imagestreams", "imagestream", "is"]),
+        ("route.openshift.io", ["routes", "route"]),
+        ("template.openshift.io", ["templateinstances", "templateinstance"]),
+        ("template.openshift.io", ["templates", "template"]),
+    ];
+
+    public bool IsOfOpenShift => Resource.StartsWith(OpenShift, StringComparison.Ordinal);
+
     /// <summary>Whether a resource definition or an aggregated API server defines it. Only a group's name has a dot.</summary>
-    public bool IsCustom => Resource.Contains('.', StringComparison.Ordinal);
+    public bool IsCustom => Resource.Contains('.', StringComparison.Ordinal) && !IsOfOpenShift;
 
     /// <summary>Whether it makes containers run.</summary>
     public bool IsWorkload =>
-        Resource is "deployments" or "replicasets" or StatefulSets or "daemonsets" or "controllers" or "jobs" or "cronjobs" or "pods";
+        Resource is "deployments" or "replicasets" or StatefulSets or "daemonsets" or "controllers" or "jobs" or "cronjobs" or "pods"
+            or $"{OpenShift}deploymentconfigs";
 
     /// <summary>Whether it changes all the time, and never comes back.</summary>
     public bool IsEphemeral => Resource is Events or "leases";
@@ -58,5 +76,7 @@ internal readonly record struct ObjectKey(string Resource, string Namespace, str
     public override string ToString() => Namespace == "" ? $"{Resource}/{Name}" : $"{Resource}/{Namespace}/{Name}";
 
     private static string KindOf(string resource) =>
-        Array.Find(Renamed, one => one.Resource == resource).Kind ?? string.Join('.', Enumerable.Reverse(resource.Split('/')));
+        Array.Find(Renamed, one => one.Resource == resource).Kind
+        ?? OfOpenShift.Select(static one => one.Names[0]).FirstOrDefault(plural => resource == OpenShift + plural)
+        ?? string.Join('.', Enumerable.Reverse(resource.Split('/')));
 }

@@ -10,22 +10,43 @@ namespace Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 /// <param name="prefix">The API server's prefix, with a slash at its end.</param>
 internal sealed class RegistryKeys(string prefix)
 {
+    /// <summary>The prefix of Kubernetes' API server on OpenShift.</summary>
+    public const string PrefixOnOpenShift = "/kubernetes.io/";
+
+    /// <summary>Has the routes, builds and image streams of the same namespaces. Some of them own Kubernetes' objects.</summary>
+    public const string OpenShiftPrefix = $"/{ObjectKey.OpenShift}";
+
     public string Prefix => prefix;
+
+    /// <summary>Whether it includes the keys below <see cref="OpenShiftPrefix"/>.</summary>
+    public bool IsOnOpenShift => prefix == PrefixOnOpenShift;
+
+    /// <summary>Contains all of its keys, and on OpenShift any that lie between the two prefixes.</summary>
+    public V3KeyRange Range => V3KeyRange.Prefix(ArgumentBytes.Encode(prefix)) with
+    {
+        End = V3KeyRange.Prefix(ArgumentBytes.Encode(IsOnOpenShift ? OpenShiftPrefix : prefix)).End,
+    };
 
     /// <summary>Takes a prefix as a user has typed it.</summary>
     public static RegistryKeys Of(byte[] typed) =>
         new($"/{ArgumentBytes.Decode(typed).Trim('/')}/".Replace("//", "/", StringComparison.Ordinal));
 
-    public ByteString Encode(ObjectKey key) => ByteString.CopyFrom(ArgumentBytes.Encode($"{prefix}{key}"));
+    public string PathOf(ObjectKey key) => IsOnOpenShift && key.IsOfOpenShift ? $"/{key}" : $"{prefix}{key}";
 
-    public ObjectKey? Decode(ReadOnlySpan<byte> key) => ObjectKey.Parse(ArgumentBytes.Decode(key)[prefix.Length..]);
+    public ByteString Encode(ObjectKey key) => ByteString.CopyFrom(ArgumentBytes.Encode(PathOf(key)));
+
+    public ObjectKey? Decode(ReadOnlySpan<byte> key) => ArgumentBytes.Decode(key) switch
+    {
+        var path when path.StartsWith(prefix, StringComparison.Ordinal) => ObjectKey.Parse(path[prefix.Length..]),
+        var path when IsOnOpenShift && path.StartsWith(OpenShiftPrefix, StringComparison.Ordinal) => ObjectKey.Parse(path[1..]),
+        _ => null,
+    };
 
     /// <summary>For a pair of a <see cref="Select(Func{ObjectKey, bool})">selection</see>.</summary>
     public StoredObject Decode(KeyValue pair) =>
         new(Decode(pair.Key.Span) ?? throw new ArgumentException("It is no object's key.", nameof(pair)), pair);
 
-    public KeySelection Select(Func<ObjectKey, bool> isWanted) =>
-        new(V3KeyRange.Prefix(ArgumentBytes.Encode(prefix)), key => Decode(key) is { } decoded && isWanted(decoded));
+    public KeySelection Select(Func<ObjectKey, bool> isWanted) => new(Range, key => Decode(key) is { } decoded && isWanted(decoded));
 
     public KeySelection Select(IReadOnlyList<ObjectKey> keys) =>
         keys is [var one] ? KeySelection.Of(new V3KeyRange(Encode(one), ByteString.Empty)) : Select(keys.ToHashSet().Contains);

@@ -79,7 +79,7 @@ public sealed class DecoderPropertyTests
             if (new EncodedValue(bytes).Decode(out _) is { } decoded)
             {
                 Assert.DoesNotMatch(@"[\p{Cc}-[\n]]", ComparedValues.Of(whole, bytes, showsSecrets: false).After.ToText());
-                Assert.NotEmpty(ApplyManifest.Of(decoded).Yaml);
+                Assert.NotEmpty(ApplyManifest.Of(decoded, static _ => false).Yaml);
                 shown++;
             }
         }

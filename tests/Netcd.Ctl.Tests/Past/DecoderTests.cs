@@ -146,7 +146,7 @@ public sealed class DecoderTests
         Assert.Contains("\"a\\uFFFE\\uFFFF\"", Show(Encoding.UTF8.GetBytes(Head + "\"a\ufffe\uffff\"}")), StringComparison.Ordinal);
 
     [Fact]
-    public void A_comparison_masks_each_value_of_a_Secret_and_the_copy_that_apply_has_made()
+    public void A_comparison_masks_each_value_of_a_Secret_and_each_annotation()
     {
         var masked = ComparedValues.Of(Secret("b2xk"), Secret("bmV3"), showsSecrets: false);
 
@@ -160,6 +160,7 @@ public sealed class DecoderTests
             metadata:
               annotations:
                 kubectl.kubernetes.io/last-applied-configuration: '*** (after)'
+                openshift.io/token-secret.value: '***'
 
             """,
             masked.After.ToText());
@@ -168,7 +169,8 @@ public sealed class DecoderTests
 
         static byte[] Secret(string password) => Encoding.UTF8.GetBytes($$$"""
             {"apiVersion":"v1","kind":"Secret","data":{"password":"{{{password}}}","user":"YQ=="},
-            "metadata":{"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{{{password}}}"},"managedFields":[{}]}}
+            "metadata":{"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{{{password}}}",
+            "openshift.io/token-secret.value":"token"},"managedFields":[{}]}}
             """);
     }
 

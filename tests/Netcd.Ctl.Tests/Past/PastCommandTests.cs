@@ -30,7 +30,7 @@ public sealed class PastCommandTests(PastCommandTests.Afternoon past) : IClassFi
             await ReadAsync(source, ["get", .. Prod]));
 
         string[] query = ["get", "/", "--prefix", "--rev", past.Noon, "--sort-by=modify", "--order=descend", "--limit=4", "-w", "json"];
-        var (expected, read) = ((await past.Cluster.Member.RunAsync(query)).Output, await ReadAsync(source, [.. query, "--decode"]));
+        var (expected, read) = ((await past.Cluster.Member.RunAsync(query)).Output, await ReadAsync(source, [.. query, "--show-secrets"]));
         Assert.Equal(expected.Split("\"kvs\"")[1], read.Split("\"kvs\"")[1]);
     }
 
@@ -76,10 +76,10 @@ public sealed class PastCommandTests(PastCommandTests.Afternoon past) : IClassFi
 
         Assert.Equal(4, result.ExitCode);
         Assert.Contains("Not exported: secrets/sealed in prod: it is encrypted at rest", result.Errors, StringComparison.Ordinal);
-        Assert.Contains("Not exported: spec.field 900 of deployments/same in prod", result.Errors, StringComparison.Ordinal);
+        Assert.Contains("Not exported: deployments/same in prod: it would lose spec.field 900", result.Errors, StringComparison.Ordinal);
         Assert.Contains("makes them anew: replicasets (1).", result.Errors, StringComparison.Ordinal);
-        Assert.Matches("^apiVersion: v1\nkind: Namespace\n(?s:.*)image: web:1(?s:.*)password: b2xk", result.Output);
-        Assert.DoesNotMatch("uid|status|managedFields|resourceVersion|field 900", result.Output);
+        Assert.Matches("^apiVersion: v1\nkind: Namespace\n(?s:.*)password: b2xk(?s:.*)image: web:1", result.Output);
+        Assert.DoesNotMatch("uid|status|managedFields|resourceVersion|name: same", result.Output);
     }
 
     [Theory, MemberData(nameof(Sources))]

@@ -1,74 +1,138 @@
+using Google.Protobuf;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Subtrees;
 using Netcd.Ctl.Tools.Undo.Kubernetes;
 using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Undo.Sources;
 using Netcd.Kubernetes;
 using Netcd.Kubernetes.Showing;
 
 namespace Netcd.Ctl.Tools.Past;
 
-/// <summary>Writes Kubernetes' objects as one YAML stream for <c>kubectl apply</c>, and names all that it leaves out.</summary>
-internal static class ManifestExport
+/// <summary>Chooses the objects for <c>kubectl apply</c>, writes them, and names all that it leaves out.</summary>
+internal sealed class ManifestExport(Invocation call, PastKeys keys, UndoSource source)
 {
-    public static async Task<int> WriteAsync(Invocation call, PastKeys keys, List<KeyValue> pairs, string top)
+    private readonly ManifestFile _file = new();
+    private readonly ManifestAdvice _advice = new();
+    private readonly HashSet<ObjectKey> _madeEndpoints = [];
+    private readonly HashSet<ByteString> _neededDefinitions = [];
+    private readonly List<string> _recreated = [];
+    private readonly List<string> _finished = [];
+    private int _others;
+    private int _exitCode = ExitCode.Success;
+
+    public async Task<int> WriteAsync(List<KeyValue> pairs, string top)
     {
-        var (manifests, recreated, exitCode) = (new List<(ObjectKey Key, string Yaml)>(), new List<string>(), ExitCode.Success);
-        var areNamed = pairs is [_] || call.Flags.IsGiven("only");
-        var others = 0;
-        var endpoints = pairs.Select(pair => new StoredObject(keys.Identify(pair.Key, decoded: null) ?? default, pair))
-            .Where(ResourceRules.Selects).Select(static service => service.Key with { Resource = ObjectKey.Endpoints }).ToHashSet();
-        foreach (var pair in pairs)
+        var stored = pairs.ConvertAll(pair => new StoredObject(keys.Identify(pair.Key, decoded: null) ?? default, pair));
+        _madeEndpoints.UnionWith(
+            stored.Where(ResourceRules.Selects).Select(static service => service.Key with { Resource = ObjectKey.Endpoints }));
+
+        // A claim depends on whether its volume is written, and a definition on whether its objects are.
+        var ordered = pairs.OrderBy(static pair => Has(pair, ObjectKey.Volumes) ? 0 : Has(pair, ObjectKey.Definitions) ? 2 : 1);
+        foreach (var pair in ordered)
         {
-            var decoded = new EncodedValue(pair.Value.Memory).Decode(out var problem);
-            var found = keys.Identify(pair.Key, decoded);
-            var name = PastKeys.NameOf(pair.Key, found);
-            if (problem is not null)
-            {
-                Report($"{name}: it is {problem}");
-            }
-            else if (decoded is null ? found is null : decoded is { Name: "", Kind: "Endpoints" or "RangeAllocation" })
-            {
-                others++; // The API server's own records, such as its leases and the ranges of its addresses.
-            }
-            else if (decoded is null || found is not { } key || decoded.Name == "")
-            {
-                Report($"{name}: {(decoded is null ? "its value is no Kubernetes object" : "the name in its value does not fit its key")}");
-            }
-            else if (!areNamed && (key.IsEphemeral || decoded.IsMadeByCluster || endpoints.Contains(key)))
-            {
-                recreated.Add(key.Kind);
-            }
-            else
-            {
-                var manifest = ApplyManifest.Of(decoded);
-                manifests.Add((key, manifest.Yaml));
-                manifest.UnknownFields.ToList().ForEach(field => Report($"{field} of {name}: this netcdctl does not know its name"));
-            }
+            Add(pair);
         }
 
-        if (recreated is not [])
+        var missing = _neededDefinitions.Except(pairs.Select(static pair => pair.Key)).ToList();
+        foreach (var definition in missing is [] ? [] : await source.ReadAsync(KeySelection.Of(missing)))
         {
-            var counts = recreated.CountBy(static kind => kind).Select(static kind => $"{kind.Key} ({kind.Value})");
-            call.Console.Errors.WriteLine(SingleLine.Escape($"Left out, since the cluster makes them anew: {string.Join(", ", counts)}."));
+            Add(definition);
         }
 
-        if (others > 0)
+        NoteLeftOut();
+        await ExportCommand.WriteAsync(call, _file.ToYaml(), Pluralizer.Of(_file.Count, $"object of {top} is", $"objects of {top} are"));
+        call.Console.Output.Flush();
+        foreach (var line in _advice.Lines.Concat(_file.ExplainApply(call.Arguments.ElementAtOrDefault(1))))
         {
-            call.Console.Errors.WriteLine($"Left out: {Pluralizer.Keys(others)} without an object that the API server serves.");
+            call.Console.Errors.WriteLine(SingleLine.Escape(line));
         }
 
-        var ordered = manifests.OrderBy(static one => one.Key.Resource is not (ObjectKey.Namespaces or ObjectKey.Definitions));
-        await ExportCommand.WriteAsync(
-            call, string.Join("---\n", ordered.Select(static one => one.Yaml)),
-            Pluralizer.Of(manifests.Count, $"object of {top} is", $"objects of {top} are"));
-        return exitCode;
+        return _exitCode;
 
-        void Report(string problem)
+        static bool Has(KeyValue pair, string resource) => pair.Key.ToStringUtf8().Contains($"/{resource}/", StringComparison.Ordinal);
+    }
+
+    private void Add(KeyValue pair)
+    {
+        var decoded = new EncodedValue(pair.Value.Memory).Decode(out var problem);
+        var found = keys.Identify(pair.Key, decoded);
+        var name = PastKeys.NameOf(pair.Key, found);
+        if (problem is not null)
         {
-            call.Console.Errors.WriteLine($"Not exported: {SingleLine.Escape(problem)}.");
-            exitCode = ExitCode.ServerError;
+            Report($"{name}: it is {problem}");
         }
+        else if (decoded is null ? found is null : decoded is { Name: "", Kind: "Endpoints" or "RangeAllocation" })
+        {
+            _others++; // The API server's own records, such as its leases and the ranges of its addresses.
+        }
+        else if (decoded is null || found is not { } key || decoded.Name == "")
+        {
+            Report($"{name}: {(decoded is null ? "its value is no Kubernetes object" : "the name in its value does not fit its key")}");
+        }
+        else
+        {
+            Add(new StoredObject(key, pair), decoded, name);
+        }
+    }
+
+    private void Add(StoredObject stored, KubernetesObject decoded, string name)
+    {
+        var key = stored.Key;
+        var isWanted = keys.Names(stored.Pair.Key) || _neededDefinitions.Contains(stored.Pair.Key);
+        if (!isWanted && (key.IsEphemeral || ClusterMade.Includes(decoded) || _madeEndpoints.Contains(key)))
+        {
+            _recreated.Add(key.Kind);
+            return;
+        }
+
+        if (!isWanted && ResourceRules.HasFinished(stored))
+        {
+            _finished.Add(key.Kind);
+            return;
+        }
+
+        var manifest = ApplyManifest.Of(decoded, volume => _file.Contains(new(ObjectKey.Volumes, Namespace: "", volume)));
+        if (manifest.UnknownFields is [var field, ..])
+        {
+            Report($"{name}: it would lose {field}, whose name this netcdctl does not know");
+            return;
+        }
+
+        var path = stored.Pair.Key.ToStringUtf8();
+        var registry = keys.Registry ?? new RegistryKeys(path[..^key.ToString().Length]);
+        _file.Add(key, manifest);
+        _advice.Add(stored, decoded, registry, _file);
+        if (key.IsCustom && key.Resource != ObjectKey.Definitions)
+        {
+            _neededDefinitions.Add(registry.Encode(key.Definition));
+        }
+    }
+
+    private void NoteLeftOut()
+    {
+        Note("the cluster makes them anew", _recreated);
+        Note("they have finished, and would run again", _finished);
+        if (_others > 0)
+        {
+            call.Console.Errors.WriteLine($"Left out: {Pluralizer.Keys(_others)} without an object that the API server serves.");
+        }
+
+        void Note(string reason, List<string> kinds)
+        {
+            if (kinds is not [])
+            {
+                var counts = kinds.CountBy(static kind => kind).Select(static kind => $"{kind.Key} ({kind.Value})");
+                call.Console.Errors.WriteLine(SingleLine.Escape($"Left out, since {reason}: {string.Join(", ", counts)}."));
+            }
+        }
+    }
+
+    private void Report(string problem)
+    {
+        call.Console.Errors.WriteLine($"Not exported: {SingleLine.Escape(problem)}.");
+        _exitCode = ExitCode.ServerError;
     }
 }

@@ -7,6 +7,7 @@ using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
 using Netcd.Ctl.Tools.Subtrees;
 using Netcd.Ctl.Tools.Undo;
+using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 using Netcd.Ctl.Tools.Undo.Sources;
 using Netcd.Ctl.V2.Keys;
 
@@ -17,7 +18,7 @@ internal static class PastExport
 {
     public static IReadOnlyList<CommandFlag> Flags { get; } =
     [
-        .. PastFlags.Source, .. PastFlags.Objects,
+        .. PastFlags.Source, .. PastFlags.Objects, PastFlags.ShowSecrets,
         new(FlagKind.Switch, "manifests", "write Kubernetes objects for kubectl apply, and not keys for import"),
     ];
 
@@ -42,7 +43,9 @@ internal static class PastExport
                 var pairs = (await source.ReadAsync(keys.Selection)).ToList();
                 if (pairs is [] && call.Flags.Switch("manifests") && directory != "")
                 {
-                    pairs.AddRange(await source.ReadAsync(KeySelection.Of(V3KeyRange.Of(ArgumentBytes.Encode(directory)))));
+                    var one = V3KeyRange.Of(ArgumentBytes.Encode(directory));
+                    pairs.AddRange(await source.ReadAsync(KeySelection.Of(one)));
+                    keys = keys with { Argument = one.Key };
                 }
 
                 var top = $"{V3Subtree.NameOf(V3Subtree.PrefixOf(directory))} at {source.Point}";
@@ -51,17 +54,28 @@ internal static class PastExport
                     throw new CommandException(ExitCode.ServerError, $"There is no {absent} in {top}. {PastKeys.NameAdvice}.");
                 }
 
+                RequireNoSecretOnTerminal(call, keys, pairs);
                 return pairs is []
                     ? throw new CommandException(
                         ExitCode.ServerError, $"There is no key in {top}.{(source is BackupSource ? " For v2 keys, add --api 2." : "")}")
                     : await (call.Flags.Switch("manifests")
-                        ? ManifestExport.WriteAsync(call, keys, pairs, top)
+                        ? new ManifestExport(call, keys, source).WriteAsync(pairs, top)
                         : ExportV3Async(call, pairs, keys.Registry?.Prefix ?? V3Subtree.PrefixOf(directory), top, source, cluster));
             });
         }
         catch (NetcdV3Exception problem)
         {
             throw V3Clients.ErrorOf(problem);
+        }
+    }
+
+    /// <summary>A masked Secret would replace the real one when the export is applied, so a file and a pipe get the values.</summary>
+    private static void RequireNoSecretOnTerminal(Invocation call, PastKeys keys, List<KeyValue> pairs)
+    {
+        var isShown = call.Console.IsOutputTerminal && call.Arguments is not [_, not "-", ..];
+        if (isShown && pairs.Exists(one => keys.Hides(call, one)))
+        {
+            throw ArchiveFlags.Error("the export would show the values of Secrets on this terminal. Give a file, or add --show-secrets");
         }
     }
 
@@ -76,6 +90,13 @@ internal static class PastExport
     private static async Task<int> ExportV3Async(
         Invocation call, List<KeyValue> pairs, string prefix, string top, UndoSource source, NetcdV3Client? cluster)
     {
+        var prefixBytes = ArgumentBytes.Encode(prefix);
+        if (pairs.RemoveAll(pair => !pair.Key.Span.StartsWith(prefixBytes)) is > 0 and var outside)
+        {
+            call.Console.Errors.WriteLine($"Left out: {Pluralizer.Keys(outside)} below {RegistryKeys.OpenShiftPrefix}. "
+                + "For those, repeat the command with that prefix.");
+        }
+
         var ttls = new Dictionary<long, long?> { [0] = null };
         foreach (var leased in pairs.Where(static pair => pair.Lease != 0).GroupBy(static pair => pair.Lease))
         {
@@ -89,7 +110,7 @@ internal static class PastExport
             }
         }
 
-        var start = ArgumentBytes.Encode(prefix).Length;
+        var start = prefixBytes.Length;
         await ExportCommand.WriteAsync(call, top, pairs.ConvertAll(pair =>
             new SubtreeEntry(ArgumentBytes.Decode(pair.Key.Span[start..]), ArgumentBytes.Decode(pair.Value.Span), ttls[pair.Lease])));
         return ExitCode.Success;

@@ -20,7 +20,7 @@ internal static class PastFlags
     public static IReadOnlyList<CommandFlag> Objects { get; } =
         [new(FlagKind.Text, "namespace", "the objects of this Kubernetes namespace; the argument is the API server's prefix"), Only];
 
-    public static CommandFlag ShowSecrets { get; } = new(FlagKind.Switch, "show-secrets", "do not mask the values of Secrets in a diff");
+    public static CommandFlag ShowSecrets { get; } = new(FlagKind.Switch, "show-secrets", "show the values and annotations of Secrets");
 
     public static bool AreGiven(this IEnumerable<CommandFlag> flags, Invocation call) => flags.Any(flag => call.Flags.IsGiven(flag.Name));
 

@@ -22,7 +22,7 @@ internal static class PastGet
     /// <summary>Shells do not offer those that would keep a prefix from completing to a flag of etcdctl.</summary>
     public static IReadOnlyList<CommandFlag> Flags { get; } =
     [
-        .. PastFlags.Source.Concat(PastFlags.Objects)
+        .. PastFlags.Source.Concat(PastFlags.Objects).Append(PastFlags.ShowSecrets)
             .Append(new(FlagKind.Switch, "decode", "show Kubernetes objects as YAML; the default with each flag that etcdctl lacks"))
             .Append(new(FlagKind.Switch, "show-managed-fields", "include the managedFields of Kubernetes objects"))
             .Select(static flag => flag with { IsOfNetcd = true, SkipsCompletion = true }),
@@ -51,9 +51,16 @@ internal static class PastGet
                 var selection = needsValues ? keys.Selection : keys.Selection with { NeedsValue = static _ => false };
                 var pairs = (await source.ReadAsync(selection)).ToList();
                 var response = Respond(request, pairs, source.Point);
-                var report = V3KeyCommands.ReportOf(call, request, response);
+                var hidden = response.Kvs.Where(pair => keys.Hides(call, pair)).Select(static pair => pair.Key).ToHashSet();
+                var report = V3KeyCommands.ReportOf(call, request, Mask(response, hidden));
                 var decodes = !output.IsHex && (!call.Flags.IsGiven("decode") || call.Flags.Switch("decode"));
-                output.Print(decodes ? report with { Simple = _ => PrintDecoded(call, output, keys, response) } : report);
+                output.Print(decodes ? report with { Simple = _ => PrintDecoded(call, output, keys, response, hidden) } : report);
+                if (hidden.Count > 0)
+                {
+                    call.Console.Errors.WriteLine($"Note: the values of {Pluralizer.Of(hidden.Count, "Secret", "Secrets")} are masked. "
+                        + "To see them, give the key of one, or add --show-secrets.");
+                }
+
                 if ((keys.FindAbsent(pairs.Select(static pair => pair.Key)) ?? (pairs is [] ? "such key" : null)) is { } absent)
                 {
                     call.Console.Errors.WriteLine($"There is no {absent} in {source.Name} at {source.Point}.");
@@ -91,15 +98,29 @@ internal static class PastGet
             request.SortOrder == SortOrder.Descend ? found.OrderByDescending(by, comparer) : found.OrderBy(by, comparer);
     }
 
+    /// <summary>The formats of etcdctl have the stored bytes, so there the mask replaces the whole value.</summary>
+    private static RangeResponse Mask(RangeResponse response, HashSet<ByteString> hidden)
+    {
+        var masked = hidden.Count == 0 ? response : response.Clone();
+        foreach (var pair in masked.Kvs.Where(pair => hidden.Contains(pair.Key)))
+        {
+            pair.Value = ByteString.CopyFromUtf8(SecretMask.Text);
+        }
+
+        return masked;
+    }
+
     /// <summary>The objects form a YAML stream, in which a comment names each. Any other key appears as in etcdctl.</summary>
-    private static void PrintDecoded(Invocation call, V3Output output, PastKeys keys, RangeResponse response)
+    private static void PrintDecoded(Invocation call, V3Output output, PastKeys keys, RangeResponse response, HashSet<ByteString> hidden)
     {
         var (valuesOnly, followsObject) = (call.Flags.Switch("print-value-only"), false);
         foreach (var (position, pair) in response.Kvs.Index())
         {
             var value = new EncodedValue(pair.Value.Memory);
             var decoded = value.Decode(out var problem);
-            var isObject = (decoded is not null || problem is not null) && IsOfApiServer(call, keys, pair.Key, value, decoded);
+            var isHidden = hidden.Contains(pair.Key);
+            var isObject = isHidden
+                || ((decoded is not null || problem is not null) && IsOfApiServer(call, keys, pair.Key, value, decoded));
             output.Lines(position > 0 && (isObject || followsObject) ? ["---"] : []);
             followsObject = isObject;
             if (!isObject)
@@ -108,8 +129,13 @@ internal static class PastGet
                 continue;
             }
 
+            if (isHidden && decoded is not null)
+            {
+                SecretMask.Apply(pair.Key.ToStringUtf8(), decoded);
+            }
+
             var name = $"# {PastKeys.NameOf(pair.Key, keys.Identify(pair.Key, decoded))}";
-            output.Lines(decoded is null ? [$"{name} is {SingleLine.Escape(problem ?? "")}"] : valuesOnly ? [] : [name]);
+            output.Lines(decoded is null ? [$"{name} is {SingleLine.Escape(problem ?? "damaged")}"] : valuesOnly ? [] : [name]);
             output.Lines(decoded?.ToYaml(pair.ModRevision, call.Flags.Switch("show-managed-fields")).Split('\n')[..^1] ?? []);
         }
     }

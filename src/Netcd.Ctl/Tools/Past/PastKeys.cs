@@ -1,6 +1,7 @@
 using System.Text;
 using Google.Protobuf;
 using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
@@ -22,6 +23,9 @@ internal sealed record PastKeys(KeySelection Selection, RegistryKeys? Registry)
 
     private List<ObjectKey> Only { get; init; } = [];
 
+    /// <summary>The argument. It names a key only if it is the whole key.</summary>
+    public ByteString Argument { get; init; } = ByteString.Empty;
+
     /// <param name="call">The invocation.</param>
     /// <param name="range">The keys without <c>--namespace</c>. With it, the range starts at the API server's prefix.</param>
     /// <param name="sources">Have the resource definitions, which tell the short names of their kinds.</param>
@@ -35,7 +39,7 @@ internal sealed record PastKeys(KeySelection Selection, RegistryKeys? Registry)
         {
             return call.Flags.IsGiven("only")
                 ? throw ArchiveFlags.Error("--only needs --namespace")
-                : new(KeySelection.Of(range), Registry: null);
+                : new(KeySelection.Of(range), Registry: null) { Argument = range.Key };
         }
 
         var registry = RegistryKeys.Of(range.Key.ToByteArray());
@@ -56,6 +60,13 @@ internal sealed record PastKeys(KeySelection Selection, RegistryKeys? Registry)
 
         return [.. definitions.DistinctBy(static definition => definition.Key)];
     }
+
+    /// <summary>Whether the user has named this very key, and not only a prefix or a namespace that has it.</summary>
+    public bool Names(ByteString key) => Registry is null ? key == Argument : Only.Exists(one => Registry.Encode(one) == key);
+
+    /// <summary>Whether a value is that of a Secret which the user has not asked to see.</summary>
+    public bool Hides(Invocation call, KeyValue pair) => !call.Flags.Switch(PastFlags.ShowSecrets.Name) && !Names(pair.Key)
+        && SecretMask.IsNeeded(pair.Key.ToStringUtf8(), pair.Value.Memory);
 
     /// <summary>Names what <c>--namespace</c> or <c>--only</c> has asked for in vain. Returns null if all has been found.</summary>
     public string? FindAbsent(IEnumerable<ByteString> found) =>

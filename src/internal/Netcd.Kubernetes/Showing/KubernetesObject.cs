@@ -22,18 +22,14 @@ public sealed class KubernetesObject
     /// <summary>Empty for the API server's own records, which it does not serve.</summary>
     public string Name => Metadata.TextOf("name");
 
-    /// <summary>Whether a controller has made it, and would make it again. Each new namespace gets the last two at once.</summary>
-    public bool IsMadeByCluster =>
-        (Metadata?["ownerReferences"] as JsonArray ?? []).Any(static owner => (owner as JsonObject)?["controller"]?.ToString() == "true")
-        || (Is("v1", "ConfigMap") && Name == "kube-root-ca.crt")
-        || (Is("v1", "ServiceAccount") && Name == "default" && HasOnlyItsName);
+    /// <summary>Whether it is a Secret that Kubernetes fills with the token of a service account.</summary>
+    public bool IsAccountToken => Is("v1", "Secret") && Tree.TextOf("type") == "kubernetes.io/service-account-token";
 
     internal JsonObject? Metadata => Tree["metadata"] as JsonObject;
 
-    internal IReadOnlyList<(JsonObject Parent, string Name)> UnknownFields { get; }
+    internal JsonObject? Annotations => Metadata?["annotations"] as JsonObject;
 
-    private bool HasOnlyItsName => Tree.All(static part => part.Key is "apiVersion" or "kind" or "metadata")
-        && (Metadata?["labels"] ?? Metadata?["annotations"]) is null;
+    internal IReadOnlyList<(JsonObject Parent, string Name)> UnknownFields { get; }
 
     /// <summary>Returns what <c>kubectl get -o yaml</c> prints.</summary>
     /// <param name="revision">The key's mod revision, which the API server does not store in the value.</param>

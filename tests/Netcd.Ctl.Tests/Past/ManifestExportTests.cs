@@ -6,7 +6,7 @@ namespace Netcd.Ctl.Tests.Past;
 
 /// <summary>What <c>export --manifests</c> writes. <c>eng/kubernetes.sh controllers</c> applies it under real controllers.</summary>
 [Trait("Tier", "Integration")]
-public sealed class ManifestExportTests : IAsyncLifetime
+public sealed class ManifestExportTests : IAsyncLifetime, IDisposable
 {
     private const string Owned = "'metadata':{'ownerReferences':[{'kind':'Db','name':'orders','uid':'orders','controller':true}]}";
     private const string Complete = "'status':{'conditions':[{'type':'Complete','status':'True'}]}";
@@ -19,11 +19,9 @@ public sealed class ManifestExportTests : IAsyncLifetime
         await _cluster.PutJsonAsync("namespaces/prod", "v1 Namespace");
     }
 
-    public Task DisposeAsync()
-    {
-        _cluster.Dispose();
-        return Task.CompletedTask;
-    }
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    public void Dispose() => _cluster.Dispose();
 
     [Fact]
     public async Task A_volume_is_retained_and_waits_for_its_new_claim()

@@ -17,6 +17,7 @@ public static class ClusterMade
             ("v1", "ServiceAccount", _, "default") when HasOnlyItsName(one) => true,
             ("v1", "ConfigMap", _, "kube-root-ca.crt") => true,
             ("v1", "ConfigMap", "kube-system", "extension-apiserver-authentication") => true,
+            ("v1", "ConfigMap", "kube-public", "cluster-info") => true,
             ("v1" or "discovery.k8s.io", "Service" or "Endpoints" or "EndpointSlice", "default", "kubernetes") => true,
             ("networking.k8s.io", "IPAddress", _, _) or ("networking.k8s.io", "ServiceCIDR", _, "kubernetes") => true,
             ("storage.k8s.io", "VolumeAttachment" or "CSINode", _, _) => true,

@@ -4,7 +4,7 @@ namespace Netcd.Ctl.Tests.Undo.Kubernetes;
 
 /// <summary>The undo of an object that still exists is an update, as the API server would store it.</summary>
 [Trait("Tier", "Integration")]
-public sealed class LiveObjectTests : IAsyncLifetime
+public sealed class LiveObjectTests : IAsyncLifetime, IDisposable
 {
     private const string Web = "deployments/prod/web";
 
@@ -16,11 +16,9 @@ public sealed class LiveObjectTests : IAsyncLifetime
         await _cluster.PutAsync("namespaces/kube-system", Manifest.Of("system"));
     }
 
-    public Task DisposeAsync()
-    {
-        _cluster.Dispose();
-        return Task.CompletedTask;
-    }
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    public void Dispose() => _cluster.Dispose();
 
     [Theory]
     [InlineData(false, $"/registry/{Web}", "--exact")]

@@ -7,6 +7,7 @@
 #   eng/kubernetes.sh backup                  a deleted namespace comes back, by an undo and by a restore
 #   eng/kubernetes.sh mistakes etcd|netcd     what was deleted comes back without a backup, by each step that undo prints, and stays
 #   eng/kubernetes.sh past                    a change is found, shown and undone on an etcd, and each object appears as kubectl prints it
+#   eng/kubernetes.sh controllers             the data, the claims and the pods after the controllers have acted on exports and undos
 #   eng/kubernetes.sh trial                   netcd as a learner of three etcds, which fails while the API server writes
 #   eng/kubernetes.sh agent                   the backup agent's manifest beside etcd, and a namespace out of its backup
 #   eng/kubernetes.sh tenants                 two API servers on one cluster, of which one runs away into its quota
@@ -74,7 +75,7 @@ if [ "$("$programs/bin/kubeadm" version --output short 2>/dev/null)" != "v$versi
         "kubernetes-server=$version" "kubernetes-client=$version"
 fi
 case "${1:-}" in
-tenants | full | backup | mistakes | past | trial | agent)
+tenants | full | backup | mistakes | past | controllers | trial | agent)
     case "$1" in backup | agent) install_helm ;; past) "$root/eng/kubernetes-types.py" --download-only ;; esac
     KUBERNETES_SCRIPT=$1.py
     shift

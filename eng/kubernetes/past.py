@@ -154,7 +154,7 @@ class Past:
             {uid[1]: text for text in re.split(r"(?m)^---\n", self._shell(command)) if (uid := UID.search(text))}
             for command in (
                 "kubectl annotate --local --filename listed.json none- --output yaml --show-managed-fields | grep -vx '  annotations: {}'",
-                "netcdctl get /registry/ --prefix --snapshot past.db --print-value-only --show-managed-fields"))
+                "netcdctl get /registry/ --prefix --snapshot past.db --print-value-only --show-managed-fields --show-secrets"))
         require_equal(expected, shown, "kubectl")
         report(f"all {len(expected)} objects of the cluster, of {len({one['kind'] for one in objects})} kinds, are as kubectl prints them")
 
@@ -165,7 +165,7 @@ class Past:
         keys = {name: {"base64": base64.b64encode((SAMPLES / f"{name}.pb").read_bytes()).decode()} for name in expected}
         (self._machine.home / "samples.json").write_text(json.dumps(keys))
         self._shell("netcdctl import samples.json /samples/ --api 3")
-        printed = self._shell("netcdctl get /samples/ --prefix --print-value-only --show-managed-fields")
+        printed = self._shell("netcdctl get /samples/ --prefix --print-value-only --show-managed-fields --show-secrets")
         printed = printed.replace("- apiVersion: v1\n    kind: PersistentVolumeClaim\n   ", "-")  # Only an API server adds that.
         texts = re.sub(r'(?m)^  resourceVersion: "\d+"$', "  resourceVersion: resourceVersionValue", printed).split("---\n")
         require_equal(expected, dict(zip(sorted(expected), texts)), "Kubernetes' samples (if they are newer, run eng/kubernetes-types.py)")

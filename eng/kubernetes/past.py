@@ -68,6 +68,8 @@ def more_objects() -> list[dict[str, Any]]:
         of("v1", "LimitRange", "small", spec={"limits": [{"type": "Container", "default": {"cpu": "500m"}}]}),
         of("v1", "PersistentVolume", "disk", spec={
             "accessModes": ["ReadWriteOnce"], "capacity": {"storage": 2**30}, "hostPath": {"path": "/d"}}),
+        of("v1", "PersistentVolume", "spare", spec={
+            "accessModes": ["ReadWriteOnce"], "capacity": {"storage": 2**30}, "hostPath": {"path": "/s"}}),
         of("networking.k8s.io/v1", "NetworkPolicy", "closed", spec={"podSelector": {}, "ingress": [{}, {"ports": [{"port": "http"}]}]}),
         of("storage.k8s.io/v1", "StorageClass", "slow", provisioner="example.com/none"),
         of("storage.k8s.io/v1", "CSIDriver", "example.com", spec={}),
@@ -133,6 +135,7 @@ class Past:
         created = self._shell(
             r"sed -E 's/nodePort: .*/nodePort: 0/; s/\bprod\b/copy/g' prod.yaml | kubectl apply --filename -").splitlines()
         require(len(created) > 15, f"the export has only {created}")
+        wait_until("the copy's claim", lambda: "Bound" in self._shell("kubectl --namespace copy get pvc"))
         report(f"kubectl applies the export of {len(created)} objects, to their namespace and to a new one")
 
     def _compare_cluster(self) -> None:

@@ -109,5 +109,5 @@ export NETCD_PROGRAM NETCDCTL_PROGRAM
 work=$root/artifacts/kubernetes-run/$(basename "${KUBERNETES_SCRIPT:-proof}" .py)
 rm -rf "$work"
 mkdir -p "$work"
-exec unshare --net --mount --pid --fork --kill-child --mount-proc \
+exec "$root/eng/without-crash.sh" "$work" unshare --net --mount --pid --fork --kill-child --mount-proc \
     python3 "$root/eng/kubernetes/${KUBERNETES_SCRIPT:-proof.py}" --netcd "$NETCD_PROGRAM" --work "$work" "$@"

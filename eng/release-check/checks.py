@@ -87,9 +87,9 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
         Check("upgrade", Need.TIME, ("NETCD_NO_BUILD=1 eng/upgrade-check.sh",), (*end_to_end, "eng/upgrade-check.sh")),
         on_kubernetes("kubernetes", Need.TIME, ""),
         Check("undo", Need.TIME, tuple(f"eng/kubernetes.sh {scenario}" for scenario in (
-            "backup", "mistakes etcd", "mistakes netcd", "trial", "agent")),
-            (*KUBERNETES, "docs/undo.md", "docs/trial.md", "docs/backup-agent.md", "packaging/netcd-backup-agent.yaml",
-             "packaging/agent-chart")),
+            "backup", "mistakes etcd", "mistakes netcd", "controllers", "past", "trial", "agent")),
+            (*KUBERNETES, "docs/undo.md", "docs/past.md", "docs/trial.md", "docs/backup-agent.md",
+             "packaging/netcd-backup-agent.yaml", "packaging/agent-chart")),
         Check("soak", Need.TIME, run_tests(named("SoakTests", "Faults.KillTests")), end_to_end),
         Check("recover", Need.TIME, run_tests(named("DisasterSampleTests"), "tests/Netcd.Ctl.Tests"),
               list_sources("tests/Netcd.Ctl.Tests")),

@@ -6,22 +6,24 @@ namespace Netcd.Ctl.Tests.Past;
 
 /// <summary>What <c>export --manifests</c> writes. <c>eng/kubernetes.sh controllers</c> applies it under real controllers.</summary>
 [Trait("Tier", "Integration")]
-public sealed class ManifestExportTests : IAsyncLifetime, IDisposable
+public sealed class ManifestExportTests : IAsyncLifetime
 {
     private const string Owned = "'metadata':{'ownerReferences':[{'kind':'Db','name':'orders','uid':'orders','controller':true}]}";
     private const string Complete = "'status':{'conditions':[{'type':'Complete','status':'True'}]}";
 
     private readonly TestRegistry _cluster = new();
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _cluster.StartAsync(SourceKind.Cluster);
         await _cluster.PutJsonAsync("namespaces/prod", "v1 Namespace");
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _cluster.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     [Fact]
     public async Task A_volume_is_retained_and_waits_for_its_new_claim()

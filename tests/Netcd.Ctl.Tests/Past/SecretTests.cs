@@ -68,7 +68,7 @@ public sealed class SecretTests(SecretTests.ChangedSecret past) : IClassFixture<
     {
         internal TestRegistry Cluster { get; } = new();
 
-        public async Task InitializeAsync()
+        public async ValueTask InitializeAsync()
         {
             await Cluster.StartAsync(SourceKind.Cluster);
             foreach (var value in (string[])["hunter1", "hunter2"])
@@ -80,7 +80,7 @@ public sealed class SecretTests(SecretTests.ChangedSecret past) : IClassFixture<
             await Cluster.Member.PutAsync("/app/secrets/db/password", "hunter3");
         }
 
-        public Task DisposeAsync()
+        public ValueTask DisposeAsync()
         {
             Cluster.Dispose();
             return Task.CompletedTask;

@@ -4,7 +4,7 @@ namespace Netcd.Ctl.Tests.V3;
 
 /// <summary>A script for etcdctl turns authentication on in a cluster that has only v2 keys so far.</summary>
 [Trait("Tier", "Integration")]
-public sealed class ClosedV2Tests : IAsyncLifetime, IDisposable
+public sealed class ClosedV2Tests : IAsyncLifetime
 {
     private const string Warning = "v3 authentication is on, so v2 clients without a login";
 
@@ -14,7 +14,7 @@ public sealed class ClosedV2Tests : IAsyncLifetime, IDisposable
 
     private ServerOptions Options => field ??= new() { DataDir = _directory.Child("data") };
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         using var server = await ServerProcess.StartAsync(Program, Options with { Extra = ["--bcrypt-cost=4"] });
         foreach (var line in (string[])["set /leader a", "user add root:p", "user grant-role root root", "auth enable"])
@@ -27,9 +27,11 @@ public sealed class ClosedV2Tests : IAsyncLifetime, IDisposable
         await server.StopAsync();
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _directory.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _directory.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     [Fact]
     public async Task The_script_closes_v3_and_leaves_the_users_of_v2_alone()

@@ -4,21 +4,23 @@ namespace Netcd.Ctl.Tests.Undo.Kubernetes;
 
 /// <summary>The undo of an object that still exists is an update, as the API server would store it.</summary>
 [Trait("Tier", "Integration")]
-public sealed class LiveObjectTests : IAsyncLifetime, IDisposable
+public sealed class LiveObjectTests : IAsyncLifetime
 {
     private const string Web = "deployments/prod/web";
 
     private readonly TestRegistry _cluster = new();
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _cluster.StartAsync(SourceKind.Cluster);
         await _cluster.PutAsync("namespaces/kube-system", Manifest.Of("system"));
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _cluster.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     [Theory]
     [InlineData(false, $"/registry/{Web}", "--exact")]

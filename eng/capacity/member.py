@@ -62,7 +62,7 @@ class Member:
         if self._process:
             self._process.kill()
             self._process.wait()
-            _, mark, stack = Path(f"{self.name}.log").read_text(errors="replace").partition("Process terminated")
+            mark, stack = Path(f"{self.name}.log").read_text(errors="replace").partition("Process terminated")[1:]
             if mark:
                 raise SystemExit(f"{self.build.netcd} has crashed: {mark}{stack}")
 

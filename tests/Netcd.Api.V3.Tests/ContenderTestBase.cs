@@ -36,7 +36,11 @@ public abstract class ContenderTestBase : IAsyncLifetime
         await Task.WhenAll(Enumerable.Range(1, 4).Select(GrantAsync));
     }
 
-    public async ValueTask DisposeAsync() => await Cluster.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await Cluster.DisposeAsync();
+        GC.SuppressFinalize(this);
+    }
 
     private protected virtual Server.Options.MemberOptions Adapt(Server.Options.MemberOptions options) => options;
 

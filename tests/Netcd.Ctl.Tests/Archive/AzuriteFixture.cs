@@ -41,6 +41,6 @@ public sealed class AzuriteFixture : IAsyncLifetime
     public ValueTask DisposeAsync()
     {
         _azurite?.Dispose();
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 }

@@ -271,7 +271,7 @@ public sealed class PastCommandTests(PastCommandTests.Afternoon past) : IClassFi
         public ValueTask DisposeAsync()
         {
             Cluster.Dispose();
-            return Task.CompletedTask;
+            return ValueTask.CompletedTask;
         }
 
         public string[] FlagsOf(SourceKind source) =>

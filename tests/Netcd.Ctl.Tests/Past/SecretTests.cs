@@ -83,7 +83,7 @@ public sealed class SecretTests(SecretTests.ChangedSecret past) : IClassFixture<
         public ValueTask DisposeAsync()
         {
             Cluster.Dispose();
-            return Task.CompletedTask;
+            return ValueTask.CompletedTask;
         }
     }
 }

@@ -169,7 +169,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
         public byte[]? Read(string name) =>
             owner.IsCold?.Invoke(name) == true ? throw new ColdObjectException($"{name} is cold.", cause: null) : Working.Read(name);
 
-        /// <summary>An empty member waits for a store that fails. So at first, one that is down is like a folder without its mount.</summary>
+        /// <summary>An empty member waits for a store that fails. So at first, one that is down is like an unmounted folder.</summary>
         public IReadOnlyList<string> List(string folder, string after) =>
             owner is { IsDown: true, _isBootstrapping: true } ? [] : Working.List(folder, after);
 

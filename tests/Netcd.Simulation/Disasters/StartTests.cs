@@ -1,6 +1,5 @@
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Server.Backup.Archive;
-using Netcd.Server.Cluster;
 using Netcd.Server.Logging;
 using Netcd.TestKit.Files;
 using static Netcd.Simulation.Disasters.MemberFate;

@@ -18,7 +18,9 @@ internal static class CrashLog
     /// <summary>Checks the logs that a script has left in a folder.</summary>
     public static void CheckFolder(string path)
     {
-        foreach (var file in new DirectoryInfo(path).EnumerateFiles("*.log").Where(static file => file is { Length: > 0, LinkTarget: null }))
+        // A pipe or a link to a device has no end.
+        var logs = new DirectoryInfo(path).EnumerateFiles("*.log").Where(static file => file is { Length: > 0, LinkTarget: null });
+        foreach (var file in logs)
         {
             Check(file.FullName, File.ReadAllText(file.FullName));
         }

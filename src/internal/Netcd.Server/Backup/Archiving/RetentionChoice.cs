@@ -66,7 +66,7 @@ internal sealed class RetentionChoice(ArchiveStore archive, ArchiveOptions optio
         return chosen with { Retention = remembered };
     }
 
-    /// <summary>For a timeline without a note. The default leaves only one base from before its period, so two prove a longer one.</summary>
+    /// <summary>For a timeline without a note. The default leaves one base from before its period, so two prove a longer one.</summary>
     private TimeSpan InferFromBases(OpenChain chain)
     {
         var ages = archive.ListBases().Where(name => name.Chain.TimelineId == chain.Name.TimelineId)

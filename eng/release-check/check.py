@@ -25,3 +25,5 @@ class Check:
     outputs: tuple[str, ...] = ()
     is_repeated: bool = False  # It finds out by itself what is up to date.
     is_long: bool = False  # Once it has passed, it runs again only for another version.
+    # Prefixes of the sources that it is about. If neither they nor its inputs differ from the last release, it runs only on request.
+    subject: tuple[str, ...] = ()

@@ -13,6 +13,19 @@ NATIVE = f"artifacts/native/{TARGET}"
 LONG = ("node", "kubernetes-soak", "soak", "disasters", "simulator", "alerts", "operator-search", "load-search", "random", "wine", "full",
         "large-backup", "client-runtimes")
 
+SERVER = "src/internal/Netcd.Server"
+RUNTIME = ("global.json", "src/NativeProgram.props", "Directory.Packages.props")
+STORE = ("src/internal/Netcd.Mvcc/", "src/internal/Netcd.Disk/")
+SUBJECTS = {
+    "kubernetes-soak": (*STORE, "src/internal/Netcd.Api.V3/", "src/internal/Netcd.Http/", f"{SERVER}/Memory/", f"{SERVER}/Snapshots/"),
+    "alerts": ("packaging/monitoring/", "src/internal/Netcd.Api/Metrics/", f"{SERVER}/Metrics/", f"{SERVER}/Counters/",
+               "src/Netcd.Ctl/Tools/Diagnosis/"),
+    "wine": ("src/internal/Netcd.Platform/", "src/internal/Netcd.Disk/", "src/Netcd/Hosting/", "src/Netcd/Logging/", "src/Netcd/Tls/"),
+    "full": ("src/internal/Netcd.Mvcc/", f"{SERVER}/Quotas/"),
+    "large-backup": (*STORE, f"{SERVER}/Backup/", "src/internal/Netcd.S3/", "src/Netcd.Ctl/Tools/Archive/",
+                     "src/Netcd.Ctl/Tools/Recovery/"),
+    "client-runtimes": ("src/Netcd.Client", "src/Netcd.Extensions.", "src/Netcd.Embedded/", "src/internal/SharedSource/", "proto/"),
+}
 KUBERNETES = ("eng/kubernetes", "eng/capacity/connection.py", "docs/kubernetes.md")
 # No program is built from these, so a change repeats only the checks that read them.
 NO_PRODUCT = ("docs/", "tests/", "bench/", "samples/", ".github/", "README", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md",
@@ -110,4 +123,5 @@ def list_checks(is_exhaustive: bool) -> list[Check]:
         on_kubernetes("node", Need.MACHINE, f"node {sample(samples.list_node_scenarios())}",
                       "docs/helm.md", "docs/bitnami.md", "docs/undo.md"),
     ]
-    return [replace(check, is_long=check.name in LONG) for check in checks]
+    subjects = {} if is_exhaustive else {name: (*folders, *RUNTIME) for name, folders in SUBJECTS.items()}
+    return [replace(check, is_long=check.name in LONG, subject=subjects.get(check.name, ())) for check in checks]

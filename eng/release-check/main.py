@@ -14,7 +14,7 @@ from pathlib import Path
 from check import Check, Need
 from checks import NATIVE, list_checks
 from results import Results
-from samples import draw_seed, git, read_last_release, read_version
+from samples import draw_seed, git, list_changed_files, read_last_release, read_version
 from schedule import Schedule
 
 LIMIT_HOURS, EXHAUSTIVE_LIMIT_HOURS = 2, 4  # For one check.
@@ -27,7 +27,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--again", action="store_true", help="also repeat the checks that have passed")
     parser.add_argument("--list", action="store_true", help="print what would run, and run nothing")
     parser.add_argument("--no-build", action="store_true", help=argparse.SUPPRESS)  # Each run resumes the last.
-    parser.add_argument("names", nargs="*", metavar="CHECK", help="default: all")
+    parser.add_argument("names", nargs="*", metavar="CHECK", help="default: all but the long ones whose subject is unchanged")
     arguments = parser.parse_intermixed_args()
     known = [check.name for check in list_checks(arguments.exhaustive)]
     if unknown := set(arguments.names) - set(known):
@@ -45,18 +45,25 @@ def set_variables(is_exhaustive: bool) -> None:
         NETCD_PROGRAM=os.path.abspath(f"{NATIVE}/netcd"), NETCDCTL_PROGRAM=os.path.abspath(f"{NATIVE}/netcdctl"))
 
 
+def list_unchanged(checks: list[Check], release: str) -> list[Check]:
+    """Returns the checks whose subject is as in a release."""
+    changed = list_changed_files(release)
+    return [check for check in checks if check.subject and not any(file.startswith(check.subject + check.inputs) for file in changed)]
+
+
 def choose_due(chosen: list[Check], checks: list[Check], results: Results, again: bool) -> list[Check]:
     due = [check for check in chosen if again or not results.has_passed(check)]
     set_up = [check for check in checks if check.need is Need.SET_UP and (check.is_repeated or not results.has_passed(check))]
     return [check for check in checks if check in due or (due and check in set_up)]
 
 
-def print_table(checks: list[Check], results: Results) -> None:
+def print_table(checks: list[Check], unchanged: list[Check], results: Results) -> None:
     print("commit", *git("rev-parse", "HEAD"), *(["with uncommitted changes"] if git("status", "--porcelain") else []))
     print(ROW.format("check", "result", "seconds", "ran at", "log"))
     for check in checks:
         result = results.find(check)
-        cells = (result.verdict, result.seconds, result.commit, results.log_of(check)) if result else ("not run", "", "", "")
+        absence = "unchanged" if check in unchanged else "not run"
+        cells = (result.verdict, result.seconds, result.commit, results.log_of(check)) if result else (absence, "", "", "")
         print(ROW.format(check.name, *cells).rstrip())
 
 
@@ -68,7 +75,8 @@ def main() -> int:
     sdk = subprocess.run(["dotnet", "--version"], stdout=subprocess.PIPE, text=True, check=True).stdout
     release = f"{read_version()} {sdk} {platform.machine()} {read_last_release()} {arguments.exhaustive}"
     results = Results(Path("artifacts/release-check"), checks, release)
-    chosen = [check for check in checks if check.name in arguments.names or not arguments.names]
+    unchanged = list_unchanged(checks, read_last_release())
+    chosen = [check for check in checks if (check.name in arguments.names if arguments.names else check not in unchanged)]
     due = choose_due(chosen, checks, results, arguments.again)
     if arguments.list:
         for check in due:
@@ -89,7 +97,7 @@ def main() -> int:
         asyncio.run(Schedule(due, results, 3600 * (EXHAUSTIVE_LIMIT_HOURS if arguments.exhaustive else LIMIT_HOURS)).run())
     except KeyboardInterrupt:
         print("release-check: interrupted; the same command resumes it")
-    print_table(checks, results)
+    print_table(checks, unchanged, results)
     print(f"this run took {time.monotonic() - started:.0f} s")
     return 0 if all(map(results.has_passed, {*chosen, *due})) else 1
 

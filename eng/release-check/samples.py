@@ -45,6 +45,13 @@ def list_load_seeds() -> list[str]:
     return [FAILED_LOAD_SEEDS, f"{first}-{first + NEW_LOAD_SEEDS - 1}"]
 
 
+def list_changed_files(release: str) -> list[str]:
+    """Committed or not. Tests do not count, since nearly every release changes some that each check is built from."""
+    files = [*git("-c", "core.quotePath=false", "diff", "--name-only", "--no-renames", release, "--"),
+             *git("-c", "core.quotePath=false", "ls-files", "--others", "--exclude-standard")]
+    return [file for file in files if not (file.startswith("tests/") or file.endswith("README.md"))]
+
+
 def list_node_scenarios() -> list[str]:
     without_comments = ("diff", "--ignore-matching-lines=^ *# ", read_last_release(), "--")
     return ["life", *(name for name, paths in NODE_SCENARIOS.items() if git(*without_comments, *paths))]

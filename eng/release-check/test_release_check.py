@@ -10,7 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from check import Check, Need
-from main import choose_due
+from main import choose_due, list_unchanged
 from results import Results
 from samples import git
 from schedule import Schedule
@@ -75,6 +75,15 @@ class ReleaseCheckTests(unittest.TestCase):
         result = results.find(passing)
         self.assertEqual(commit, result and result.commit)
         self.assertNotEqual(commit, results.commit)
+
+    def test_a_check_with_a_subject_is_left_out_until_that_or_its_script_changes(self) -> None:
+        narrow = replace(ONE, inputs=("eng/one",), subject=("src/one/",))
+        for path, is_left_out in (("src/a", True), ("src/one/README.md", True), ("src/one/é", False), ("eng/one.sh", False)):
+            write(path, "changed")
+            self.assertEqual([narrow] if is_left_out else [], list_unchanged([narrow, TWO], "HEAD"), path)
+            git("add", ".")
+            self.assertEqual([narrow] if is_left_out else [], list_unchanged([narrow, TWO], "HEAD"), path)
+            git(*AUTHOR, "commit", "--quiet", "--message", path)
 
     def test_a_program_that_was_overwritten_is_built_again(self) -> None:
         self.run_checks(BUILD, ONE)

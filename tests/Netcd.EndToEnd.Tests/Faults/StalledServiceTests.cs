@@ -47,8 +47,14 @@ public sealed class StalledServiceTests : IDisposable
             variables["AZURE_STORAGE_SAS_TOKEN"] = "sig=test"; // An identity needs https.
         }
 
+        var options = new ServerOptions { DataDir = _directory.Child("data") };
+        using (var first = await ServerProcess.StartAsync(TestServers.Netcd, options))
+        {
+            await first.StopAsync(); // An empty member would wait for its backup.
+        }
+
         using var server = await ServerProcess.StartAsync(
-            TestServers.Netcd, new ServerOptions { DataDir = _directory.Child("data"), Extra = flags.Split(' '), Environment = variables });
+            TestServers.Netcd, options with { Extra = flags.Split(' '), Environment = variables });
         await PutAsync(server); // Something to export.
 
         using var stalled = await _service.AcceptSocketAsync().WaitAsync(Poll.Deadline);

@@ -34,17 +34,20 @@ public sealed class MissingFlagTests : IDisposable
         }
 
         _bucket.List(isNoted ? "none/" : "retention/", after: "").ToList().ForEach(_bucket.Delete);
-        Run(day: 31.1, static archive => archive);
-        Run(day: 31.2, static archive => archive);
-        Assert.Equal([1, 11, 21, 31], ListDaysOfBases());
+        foreach (var day in (double[])[31.1, 41, 51, 51.1])
+        {
+            Run(day, static archive => archive);
+        }
 
-        Run(day: 31.3, static archive => archive with { Retention = TimeSpan.FromDays(15) });
-        Assert.Equal([11, 21, 31], ListDaysOfBases());
+        Assert.Equal([1, 11, 21, 31, 41, 51], ListDaysOfBases());
+
+        Run(day: 51.2, static archive => archive with { Retention = TimeSpan.FromDays(15) });
+        Assert.Equal([31, 41, 51], ListDaysOfBases());
 
         // The lower one is remembered in turn.
-        Run(day: 41, static archive => archive);
-        Run(day: 41.1, static archive => archive);
-        Assert.Equal([21, 31, 41], ListDaysOfBases());
+        Run(day: 61, static archive => archive);
+        Run(day: 61.1, static archive => archive);
+        Assert.Equal([41, 51, 61], ListDaysOfBases());
     }
 
     [Theory]

@@ -29,7 +29,7 @@ internal static class BackupDiagnosis
                 Alert.NetcdBackupWithoutWriter),
             { BackupLagSeconds: > LagSecondsMax and var lag } => new(
                 FindingLevel.Fault, $"The backup lacks the writes of the last {lag:0} s",
-                "Check what --backup-url names. The leader's log has the cause, unless a large base is still being saved.",
+                "Check --backup-url and --backup-key-file. The leader's log has the cause, unless a large base is still being saved.",
                 Alert.NetcdBackupBehind),
             _ when members.Any(static member => member.IsApartFromBackup == true) => new(
                 FindingLevel.Warning, "The members do not share the backup: some cannot see what the writer uploads",

@@ -334,6 +334,10 @@ internal static partial class MemberLog
         Message = "--backup-retention is not given, so the backup keeps {Days} days, as it did before. Give that flag to change this")]
     public static partial void RetentionIsRemembered(ILogger logger, double days);
 
+    [LoggerMessage(EventId = 7524, Level = LogLevel.Warning,
+        Message = "--backup-retention is not given, but the backup goes back further than the default, so nothing expires. Give that flag")]
+    public static partial void RetentionIsUnknown(ILogger logger);
+
     [LoggerMessage(EventId = 7523, Level = LogLevel.Warning,
         Message = "the backup cannot note that --restore-at has taken effect, so that time would apply again: {Problem}")]
     public static partial void RestoreIsNotNoted(ILogger logger, string problem);

@@ -12,6 +12,9 @@ namespace Netcd.Server.Backup.Archiving;
 /// <param name="logger">Is told of a retention that no flag names.</param>
 internal sealed class RetentionChoice(ArchiveStore archive, ArchiveOptions options, Func<TimeSpan> readLongest, ILogger logger)
 {
+    /// <summary>For a retention that is known only to be longer than the default. It is never noted.</summary>
+    private static readonly TimeSpan Unknown = TimeSpan.FromDays(365_000);
+
     private TimeSpan _logged;
 
     /// <summary>Remembers the retention beside any other, and so cannot lower it.</summary>
@@ -50,7 +53,7 @@ internal sealed class RetentionChoice(ArchiveStore archive, ArchiveOptions optio
         // A restored cluster has a new timeline, and may have lost the flag with its machines.
         var own = notes.FindAll(note => note.TimelineId == chosen.TimelineId);
         var remembered = own is []
-            ? notes.Select(static note => note.Retention).Append(InferFromBases(chain)).Max()
+            ? ShowsLongerRetention(chain) ? Unknown : notes.Select(static note => note.Retention).DefaultIfEmpty().Max()
             : own.Max(static note => note.Retention);
         if (remembered <= chosen.Retention)
         {
@@ -60,25 +63,31 @@ internal sealed class RetentionChoice(ArchiveStore archive, ArchiveOptions optio
         if (_logged != remembered)
         {
             _logged = remembered;
-            MemberLog.RetentionIsRemembered(logger, Math.Round(remembered.TotalDays, digits: 1));
+            Log(remembered);
         }
 
         return chosen with { Retention = remembered };
     }
 
     /// <summary>For a timeline without a note. The default leaves one base from before its period, so two prove a longer one.</summary>
-    private TimeSpan InferFromBases(OpenChain chain)
+    private bool ShowsLongerRetention(OpenChain chain) => archive.ListBases().Count(name => name.Chain.TimelineId == chain.Name.TimelineId
+        && TimeSpan.FromMilliseconds(chain.FromMs - name.TakenMs) > ArchiveOptions.DefaultRetention + TimeSpan.FromDays(1)) > 1;
+
+    private void Log(TimeSpan remembered)
     {
-        var ages = archive.ListBases().Where(name => name.Chain.TimelineId == chain.Name.TimelineId)
-            .Select(name => TimeSpan.FromMilliseconds(chain.FromMs - name.TakenMs)).ToList();
-        return ages is [var oldest, var second, ..] && second > ArchiveOptions.DefaultRetention + TimeSpan.FromDays(1)
-            ? TimeSpan.FromDays(Math.Ceiling(oldest.TotalDays))
-            : TimeSpan.Zero;
+        if (remembered == Unknown)
+        {
+            MemberLog.RetentionIsUnknown(logger);
+        }
+        else
+        {
+            MemberLog.RetentionIsRemembered(logger, Math.Round(remembered.TotalDays, digits: 1));
+        }
     }
 
     private void Add(RetentionNote note, List<RetentionNote> existing)
     {
-        if (!existing.Contains(note))
+        if (note.Retention != Unknown && !existing.Contains(note))
         {
             archive.CreateNote($"{note}");
         }

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Globalization;
 using System.Runtime.InteropServices;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
@@ -48,9 +50,10 @@ public sealed class ShutdownTests
         var container = new ServerProgram(
             "netcd", Installed.Find("unshare"), ["--pid", "--fork", "--kill-child", "--mount-proc", TestServers.Netcd.Path]);
         using var server = await ServerProcess.StartAsync(container, new ServerOptions { DataDir = directory.Child("data") });
-        var child = await File.ReadAllTextAsync($"/proc/{server.Id}/task/{server.Id}/children");
+        var children = await File.ReadAllTextAsync($"/proc/{server.Id}/task/{server.Id}/children");
+        using var child = Process.GetProcessById(int.Parse(children, CultureInfo.InvariantCulture));
 
-        await ChildProcess.RunAsync("/bin/sh", ["-c", $"kill -{(int)signal} {child}"], new Dictionary<string, string>());
+        Assert.True(child.Signal(signal));
 
         Assert.Equal(0, await server.WaitForExitAsync());
         AssertStoppedCleanly(server);

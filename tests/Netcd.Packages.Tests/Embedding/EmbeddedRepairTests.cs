@@ -22,7 +22,7 @@ public sealed class EmbeddedRepairTests : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        await Task.WhenAll(_members.Select(static member => member.DisposeAsync().AsTask()));
+        await StopAllAsync();
         _directory.Dispose();
     }
 
@@ -43,7 +43,7 @@ public sealed class EmbeddedRepairTests : IAsyncLifetime
     public async Task A_start_fails_while_the_peers_are_down_and_repairs_once_they_run()
     {
         await StartClusterAsync(count: 3);
-        await DisposeAsync();
+        await StopAllAsync();
         FileText.Flip(Db, Value);
         FileText.Flip(Segment, Value);
 
@@ -87,7 +87,7 @@ public sealed class EmbeddedRepairTests : IAsyncLifetime
     public async Task A_single_member_names_the_file_and_the_remedy()
     {
         await StartClusterAsync(count: 1);
-        await DisposeAsync();
+        await StopAllAsync();
         FileText.Flip(Segment, Value);
 
         var failure = await Assert.ThrowsAsync<IOException>(() => StartAsync(0));
@@ -127,6 +127,8 @@ public sealed class EmbeddedRepairTests : IAsyncLifetime
         await Poll.UntilAsync("db has the value", () => FileText.Has(Db, Value));
         return _members[0];
     }
+
+    private Task StopAllAsync() => Task.WhenAll(_members.Select(static member => member.DisposeAsync().AsTask()));
 
     private async Task<EmbeddedMember> StartAsync(int number)
     {

@@ -13,7 +13,7 @@ internal sealed class RegistryKeys(string prefix)
     /// <summary>The prefix of Kubernetes' API server on OpenShift.</summary>
     public const string PrefixOnOpenShift = "/kubernetes.io/";
 
-    /// <summary>Has the routes, builds and image streams of the same namespaces. Some of them own Kubernetes' objects.</summary>
+    /// <summary>The prefix of OpenShift's API server. An owner reference can point to one of its objects, such as a build.</summary>
     public const string OpenShiftPrefix = $"/{ObjectKey.OpenShift}";
 
     public string Prefix => prefix;

@@ -11,9 +11,11 @@ import tempfile
 import time
 from pathlib import Path
 
+from harness import CLIENT_URL as URL, PORT, member
+
 ROUNDS = 50
 ROOT = Path(__file__).parent.parent
-URL, TLS_URL, PEER_URL = "http://127.0.0.1:19410", "https://127.0.0.1:19411", "http://127.0.0.1:19412"
+TLS_URL = f"https://127.0.0.1:{PORT + 2}"
 
 
 def milliseconds(program: Path, api: str, arguments: list[str]) -> float:
@@ -27,7 +29,7 @@ def main() -> None:
     programs = [folder / "netcdctl", ROOT / "artifacts/etcd-3.5/etcdctl"]
     for program in [folder / "netcd", *programs]:
         if not program.exists():
-            sys.exit(f"{program} is missing; run eng/package.sh linux-x64 and eng/etcd35.sh")
+            sys.exit(f"{program} is missing; run eng/package.sh linux-x64 and eng/tools/etcd35.sh")
 
     with tempfile.TemporaryDirectory() as data:
         cert, key = f"{data}/cert.pem", f"{data}/key.pem"
@@ -41,20 +43,13 @@ def main() -> None:
             ("v2 set", "2", ["--endpoints", URL, "set", "k", "v"]),
             ("v2 get", "2", ["--endpoints", URL, "get", "k"]),
         ]
-        flags = ["--data-dir", f"{data}/member", "--listen-client-urls", f"{URL},{TLS_URL}", "--advertise-client-urls", URL,
-                 "--listen-peer-urls", PEER_URL, "--cert-file", cert, "--key-file", key]
-        with subprocess.Popen([folder / "netcd", *flags], stderr=subprocess.DEVNULL) as server:
-            try:
-                subprocess.run(["curl", "-fs", "--retry", "5", "--retry-connrefused", f"{URL}/health"], check=True, capture_output=True)
-                if server.poll() is not None:
-                    sys.exit("netcd exited at once; are the ports 19410 to 19412 free?")
-                print("| command | netcdctl ms | etcdctl ms | ratio |\n| --- | ---: | ---: | ---: |")
-                for name, api, arguments in calls:
-                    pairs = [[milliseconds(program, api, arguments) for program in programs] for _ in range(ROUNDS)]
-                    ours, theirs = (statistics.median(side) for side in zip(*pairs, strict=True))
-                    print(f"| {name} | {ours:.1f} | {theirs:.1f} | {theirs / ours:.2f} |", flush=True)
-            finally:
-                server.kill()
+        flags = ["--data-dir", f"{data}/member", "--cert-file", cert, "--key-file", key]
+        with member(folder / "netcd", *flags, client_urls=f"{URL},{TLS_URL}"):
+            print("| command | netcdctl ms | etcdctl ms | ratio |\n| --- | ---: | ---: | ---: |")
+            for name, api, arguments in calls:
+                pairs = [[milliseconds(program, api, arguments) for program in programs] for _ in range(ROUNDS)]
+                ours, theirs = (statistics.median(side) for side in zip(*pairs, strict=True))
+                print(f"| {name} | {ours:.1f} | {theirs:.1f} | {theirs / ours:.2f} |", flush=True)
 
 
 main()

@@ -314,12 +314,12 @@ def run_go_clients(options: list[str], server: list[str | Path]) -> dict[str, fl
 
 @cache
 def prepare_image_loader() -> list[str | Path]:
-    """Unpacks the libraries that eng/image.sh takes, and returns a command that runs a program on them."""
+    """Unpacks the libraries that eng/build/image.sh takes, and returns a command that runs a program on them."""
     if not IMAGE_ROOT.exists():
         IMAGE_ROOT.parent.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=IMAGE_ROOT.parent) as work:
             for arguments in ("update", "download libc6 libssl3t64 libzstd1 zlib1g"):
-                subprocess.run([ROOT / "eng/apt-get-suite.sh", f"{work}/apt", "trixie", *arguments.split()], cwd=work, check=True)
+                subprocess.run([ROOT / "eng/tools/apt-get-suite.sh", f"{work}/apt", "trixie", *arguments.split()], cwd=work, check=True)
             for package in Path(work).glob("*.deb"):
                 subprocess.run(["dpkg-deb", "--extract", package, f"{work}/root"], check=True)
             Path(work, "root").rename(IMAGE_ROOT)
@@ -461,7 +461,7 @@ def main() -> int:
     options = parser.parse_args()
     bench = Bench(options.netcd.resolve(), 1 if options.smoke else options.rounds, options.smoke)
     names = [name for chosen in options.only or ["main"] for name in PARTS.get(chosen, [chosen])]
-    subprocess.run([ROOT / "eng/etcd35.sh"], check=True)
+    subprocess.run([ROOT / "eng/tools/etcd35.sh"], check=True)
     for program in (bench.netcd, bench.netcd.with_name("netcdctl"), ETCD_FOR_V2):
         if not program.is_file():
             parser.error(f"{program} is missing")

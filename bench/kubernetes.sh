@@ -5,7 +5,7 @@
 #   bench/kubernetes.sh flood [--seconds N]      also needs h2load
 # Or times pod updates on three members whose syncs take 3 ms.
 #   bench/kubernetes.sh latency [--seconds N] [--sync-ms N]
-# NETCD_PROGRAM names the netcd to measure; without it, the native file is built. Needs what eng/kubernetes.sh needs.
+# NETCD_PROGRAM names the netcd to measure; without it, the native file is built. Needs what eng/checks/kubernetes/run.sh needs.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
 if [ -z "${NETCD_PROGRAM:-}" ]; then
@@ -19,4 +19,4 @@ if [ "${1:-}" = flood ] || [ "${1:-}" = latency ]; then
     script=$1.py
     shift
 fi
-KUBERNETES_SCRIPT=$script exec "$root/eng/kubernetes.sh" "$@"
+KUBERNETES_SCRIPT=$script exec "$root/eng/checks/kubernetes/run.sh" "$@"

@@ -4,20 +4,14 @@
 import argparse
 import os
 import shutil
-import statistics
 import subprocess
 import tempfile
-import time
-from collections.abc import Iterator
-from contextlib import contextmanager
-from itertools import islice
 from pathlib import Path
 
-from undo_namespace import CLIENT_URL, PEER_URL, call, field, wait_for_backup, wait_for_member
+from harness import CLIENT_URL, PEER_URL, Command, field, measure, member, put_all, wait_for_backup
 
 OBJECTS_PER_NAMESPACE = 5000
 CHANGES = 10
-Command = list[str | Path]
 
 
 def secret(namespace: str, name: int, size: int) -> dict[str, bytes]:
@@ -27,46 +21,13 @@ def secret(namespace: str, name: int, size: int) -> dict[str, bytes]:
     return {"key": f"/registry/secrets/{namespace}/{name}".encode(), "value": value}
 
 
-def put_all(puts: Iterator[dict[str, bytes]]) -> int:
-    """Returns the last revision."""
-    while batch := [{"request_put": put} for put in islice(puts, 128)]:
-        revision = int(call("txn", {"success": batch})["header"]["revision"])
-    return revision
-
-
-@contextmanager
-def member(program: Path, *flags: str) -> Iterator[None]:
-    with subprocess.Popen([program, *flags, "--listen-peer-urls", PEER_URL, "--listen-client-urls", CLIENT_URL, "--advertise-client-urls",
-                           CLIENT_URL, "--quota-backend-bytes", str(8 << 30), "--log-level", "error"]) as process:
-        try:
-            wait_for_member()
-            yield
-        finally:
-            process.kill()
-
-
-def measure(commands: dict[str, Command], rounds: int) -> None:
-    """The commands take turns. Each figure is a median."""
-    runs: dict[str, list[tuple[float, float, int]]] = {name: [] for name in commands}
-    for name, command in list(commands.items()) * rounds:
-        shutil.rmtree("restored", ignore_errors=True)
-        began = time.monotonic()
-        _, status, usage = os.wait4(subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL).pid, 0)
-        if status != 0:
-            raise RuntimeError(f"{command} has failed")
-        runs[name].append((time.monotonic() - began, usage.ru_utime + usage.ru_stime, usage.ru_maxrss >> 10))
-    for name, figures in runs.items():
-        seconds, cpu, memory = map(statistics.median, zip(*figures))
-        print(f"{name}: {seconds:.2f} s, {cpu:.2f} s of CPU, at most {memory:.0f} MiB", flush=True)
-
-
 def run(programs: Path, etcd: Path, count: int, size: int, rounds: int) -> None:
     netcdctl: Command = [programs / "netcdctl", "--endpoints", CLIENT_URL]
     with member(programs / "netcd", "--data-dir", "data", "--backup-url", "backup"):
-        wait_for_backup(programs / "netcdctl", "backup", "1")
+        wait_for_backup(programs / "netcdctl", "backup", 1)
         first = put_all(secret(f"n{number // OBJECTS_PER_NAMESPACE}", number % OBJECTS_PER_NAMESPACE, size) for number in range(count))
         last = put_all(secret("n1", name, size) for name in range(CHANGES))
-        wait_for_backup(programs / "netcdctl", "backup", str(last))
+        wait_for_backup(programs / "netcdctl", "backup", last)
         subprocess.run([*netcdctl, "snapshot", "save", "netcd.db"], capture_output=True, check=True)
     shutil.rmtree("data")
     get: Command = [*netcdctl, "get", "/registry/secrets/n1/1"]
@@ -75,7 +36,6 @@ def run(programs: Path, etcd: Path, count: int, size: int, rounds: int) -> None:
     with member(etcd / "etcd", "--data-dir", "data"):
         subprocess.run([*netcdctl, "snapshot", "save", "etcd.db"], capture_output=True, check=True)
         print(f"{count} objects, of which {CHANGES} have changed. etcd's file has {os.path.getsize('etcd.db') // 10**6} MB.")
-        os.sync()
         measure({
             "etcdutl snapshot status": [etcd / "etcdutl", "snapshot", "status", "etcd.db"],
             "get from etcd's file": [*get, "--snapshot", "etcd.db"],
@@ -89,7 +49,7 @@ def run(programs: Path, etcd: Path, count: int, size: int, rounds: int) -> None:
         "restore": [*netcdctl, "restore", "--backup-url", "backup", "--output-dir", "restored", "--initial-cluster", f"n1={PEER_URL}"],
         "get from the backup": [*get, "--backup-url", "backup"],
         "diff within the backup": [*diff, "--backup-url", "backup", "--to-revision", str(last)],
-    }, rounds)
+    }, rounds, prepare=lambda: shutil.rmtree("restored", ignore_errors=True))
 
 
 def main() -> None:

@@ -100,7 +100,7 @@ def main() -> None:
     parser.add_argument("netcd", metavar="NETCD", type=Path)
     parser.add_argument("--rounds", type=int, default=3, help="default: 3")
     options = parser.parse_args()
-    subprocess.run([ROOT / "eng/etcd35.sh"], check=True)
+    subprocess.run([ROOT / "eng/tools/etcd35.sh"], check=True)
     servers = [
         Server("netcd", options.netcd.resolve(), record_with_perf, read_perf, {
             "garbage collections, which pause all threads": "GarbageCollectGeneration",

@@ -45,7 +45,7 @@ done
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 eng/install-test-tools.sh
-eng/etcd35.sh
+eng/tools/etcd35.sh
 [ -n "${NETCD_NO_BUILD:-}" ] || dotnet build tests/Netcd.EndToEnd.Tests --configuration Release --verbosity quiet
 exec dotnet test tests/Netcd.EndToEnd.Tests --configuration Release --no-build --filter FullyQualifiedName~ChaosTests.The_client_history \
     --logger 'console;verbosity=detailed'

@@ -7,7 +7,7 @@ root=artifacts/debian-root
 [ ! -d "$root" ] || exit 0
 # Debian's packages move on, so a copy serves for one week.
 key=$(date +%G-%V)-$(dpkg --print-architecture)-$(sha256sum <eng/debian-root.sh | cut -c 1-16)
-! eng/cache.sh get debian "$key" "$root" || exit 0
+! eng/tools/cache.sh get debian "$key" "$root" || exit 0
 
 rm -rf "$root.new"
 mkdir -p "$root.new"
@@ -21,5 +21,5 @@ printf '127.0.0.1\tlocalhost\n' >"$root.new/etc/hosts"
 # Nobody is there to answer.
 echo 'APT::Get::Assume-Yes "true";' >"$root.new/etc/apt/apt.conf.d/assume-yes"
 echo force-confdef >"$root.new/etc/dpkg/dpkg.cfg.d/assume-default"
-eng/cache.sh put debian "$key" "$root.new" 1 || true
+eng/tools/cache.sh put debian "$key" "$root.new" 1 || true
 mv "$root.new" "$root"

@@ -14,8 +14,8 @@ work=artifacts/docs
 
 rm -rf "$work"
 mkdir -p "$work/source" "$work/packages"
-eng/copy-manual.sh "$work/source"
-cp -r eng/docs/docfx.json eng/docs/template packaging/nuget/icon.png "$work/source"
+eng/build/copy-manual.sh "$work/source"
+cp -r eng/build/docs/docfx.json eng/build/docs/template packaging/nuget/icon.png "$work/source"
 
 # copy-manual.sh has turned each link that leaves the manual into text, so DocFX cannot check those.
 grep --recursive --no-filename --only-matching --perl-regexp '\(\x60\K[^\x60]+(?=\x60 in the repository\))' "$work/source" | sort -u |
@@ -31,8 +31,8 @@ for page in src/*/PACKAGE.md; do
     cp "$work/references/${project#src/}".{dll,xml} "$work/packages"
 done
 
-eng/docs/navigation.py "$work/source"
+eng/build/docs/navigation.py "$work/source"
 "$docfx" metadata "$work/source/docfx.json" --logLevel warning
 "$docfx" build "$work/source/docfx.json" --logLevel warning --warningsAsErrors
-eng/docs/check_links.py "$work/site"
+eng/build/docs/check_links.py "$work/site"
 echo "To read the site, run: python3 -m http.server --bind 127.0.0.1 --directory $work/site"

@@ -1,10 +1,11 @@
 #!/bin/bash
 # Lints Go, JavaScript, shell and Python files, and type-checks those outside tests/.
 #   eng/lint.sh [FOLDER]      checks this repository, or a folder with the same layout
-# Skips vendor/ folders and the files in eng/lint/exempt.txt. eng/install-test-tools.sh installs the Debian tools.
+# Skips vendor/ folders and the files in eng/tools/lint/exempt.txt. eng/install-test-tools.sh installs the Debian tools.
 set -eu -o pipefail
-config=$(cd "$(dirname "$0")/lint" && pwd)
-cd "${1:-$config/../..}"
+root=$(cd "$(dirname "$0")/.." && pwd)
+config=$root/eng/tools/lint
+cd "${1:-$root}"
 
 for tool in shellcheck flake8 mypy node npm go gofmt; do
     command -v "$tool" >/dev/null || { echo "lint: $tool is missing; run eng/install-test-tools.sh as root" >&2; exit 1; }
@@ -45,11 +46,11 @@ check_go_format() { # folder
     ! gofmt -l "$1" | grep .
 }
 
-# Uses Debian's libraries, as eng/load-search.sh does.
+# Uses Debian's libraries, as eng/checks/load-search/run.sh does.
 vet_go() { # folder
     # Only the benchmark that needs etcd's client installs its many packages.
     [ -d /usr/share/gocode/src/go.etcd.io/etcd ] || ! grep -q '"go.etcd.io/etcd/' "$1"/*.go || return 0
-    (cd "$1" && GO111MODULE=off GOPATH=/usr/share/gocode GOCACHE=$config/../../artifacts/go-cache CGO_ENABLED=0 /usr/bin/go vet)
+    (cd "$1" && GO111MODULE=off GOPATH=/usr/share/gocode GOCACHE=$root/artifacts/go-cache CGO_ENABLED=0 /usr/bin/go vet)
 }
 
 failed=()
@@ -79,7 +80,7 @@ done < <(list_candidates)
 [ ${#python[@]} = 0 ] || check flake8 flake8 --max-line-length 140 "${python[@]}"
 for folder in "${!typed_python[@]}"; do # Scripts in different folders may share a module name.
     mapfile -t files <<<"${typed_python[$folder]%$'\n'}"
-    check mypy mypy --strict --follow-imports silent --no-error-summary --cache-dir "$config/../../artifacts/mypy" "${files[@]}"
+    check mypy mypy --strict --follow-imports silent --no-error-summary --cache-dir "$root/artifacts/mypy" "${files[@]}"
 done
 [ ${#javascript[@]} = 0 ] ||
     check eslint "$config/node_modules/.bin/eslint" --config "$config/eslint.config.mjs" --max-warnings 0 "${javascript[@]}"

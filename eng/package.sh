@@ -14,7 +14,7 @@
 # commit, or else that of Directory.Build.props. Needs gcc or clang, dpkg-deb and, for Arm on another machine, gcc-aarch64-linux-gnu,
 # which it installs as root. With micromamba, linux-x64-baseline and linux-arm64 need only glibc 2.28; gcc links those.
 # NETCD_ETCD_RELEASES="3.5.21 3.6.4" chooses the releases that packages stand for. For amd64 they have the baseline build.
-# NETCD_REUSE_NATIVE=1 takes programs with the same sources from eng/cache.sh. They may name another commit, so it is only for tests.
+# NETCD_REUSE_NATIVE=1 takes programs with the same sources from eng/tools/cache.sh. They may name another commit, so it is only for tests.
 set -eu
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
@@ -87,7 +87,7 @@ hash_inputs() { # options of dotnet publish
         echo "$* ${CI:-}"
         dotnet --version
         for tool in clang gcc ld ldd; do "$tool" --version 2>/dev/null || true; done
-        find src proto Directory.* eng/package.sh eng/sysroot.sh -type d \( -name bin -o -name obj \) -prune -o ! -type d -print0 |
+        find src proto Directory.* eng/package.sh eng/build/sysroot.sh -type d \( -name bin -o -name obj \) -prune -o ! -type d -print0 |
             LC_ALL=C sort -z | xargs -0 sha256sum
     } | sha256sum | cut -c 1-32
 }
@@ -111,13 +111,13 @@ compile() {
         ;;
     esac
     if [ -n "$machine" ] && command -v micromamba >/dev/null; then
-        sysroot=$(eng/sysroot.sh "$machine")
+        sysroot=$(eng/build/sysroot.sh "$machine")
         set -- "$@" "-p:SysRoot=$sysroot"
     elif [ -n "$machine" ]; then
         echo "package: micromamba is missing, so $target needs a C library as new as this machine's" >&2
     fi
     inputs=$(hash_inputs "$@")
-    if [ -n "${NETCD_REUSE_NATIVE:-}" ] && eng/cache.sh get native "$inputs" "$work/$target"; then
+    if [ -n "${NETCD_REUSE_NATIVE:-}" ] && eng/tools/cache.sh get native "$inputs" "$work/$target"; then
         echo "package: $target has the same sources as $inputs in the cache" >&2
         return
     fi
@@ -132,7 +132,8 @@ compile() {
     dotnet publish src/Netcd.Ctl --no-restore --no-dependencies --output "$work/$target" "$@" || { wait; exit 1; }
     [ -z "$server" ] || wait "$server"
     # A source that was edited meanwhile may or may not be in the programs.
-    [ -z "${NETCD_REUSE_NATIVE:-}" ] || [ "$(hash_inputs "$@")" != "$inputs" ] || eng/cache.sh put native "$inputs" "$work/$target" 6 || true
+    [ -z "${NETCD_REUSE_NATIVE:-}" ] || [ "$(hash_inputs "$@")" != "$inputs" ] ||
+        eng/tools/cache.sh put native "$inputs" "$work/$target" 6 || true
 }
 
 # netcdctl as a package for dotnet tool install, and what it prints for shells, which is the same on every machine.
@@ -167,7 +168,7 @@ gather() {
     cat "${NUGET_PACKAGES:-$HOME/.nuget/packages}"/bouncycastle.cryptography/*/LICENSE.md >"$folder/licenses/bouncycastle.txt"
     cp packaging/licenses/*.txt "$folder/licenses"
     cp -r "$work/completions" "$folder"
-    eng/copy-manual.sh "$folder"
+    eng/build/copy-manual.sh "$folder"
     case "$2" in
     win-* | osx-*)
         cp -r "$work/$2/." "$folder"
@@ -235,19 +236,19 @@ stand_for() { # etcd release, folder, name of the variant, architecture
     cp -r "$2/docs" "$2/licenses" "$2/monitoring" "$2"/*.md "$2/LICENSE" "$to"
     install -m 755 "$2/netcd" "$to/etcd"
     install -m 755 "$2/netcdctl" "$to/etcdctl"
-    eng/stamp.sh "$1" "$to/etcd"
-    eng/stamp.sh "$1" "$to/etcdctl"
+    eng/build/stamp.sh "$1" "$to/etcd"
+    eng/build/stamp.sh "$1" "$to/etcdctl"
     install -m 755 "$to/etcdctl" "$to/etcdutl"
     ln -s etcd "$to/netcd"
     ln -s etcdctl "$to/netcdctl"
     archive "$work" "etcd-v$1-linux-$3" "$top"
-    [ -z "$with_image" ] || eng/image.sh "$to" "$4" "v$1" "$packages/etcd-v$1-image-$3.tar"
+    [ -z "$with_image" ] || eng/build/image.sh "$to" "$4" "v$1" "$packages/etcd-v$1-image-$3.tar"
     rm -rf "$to"
 }
 
 linux() { # folder, name of the variant, architecture, name of the variant that stands for etcd
     debian "$@"
-    [ -z "$with_image" ] || eng/image.sh "$1" "$3" "$version" "$packages/netcd-$version-image-$2.tar"
+    [ -z "$with_image" ] || eng/build/image.sh "$1" "$3" "$version" "$packages/netcd-$version-image-$2.tar"
     for release in $etcd_releases; do
         stand_for "$release" "$1" "$4" "$3"
     done
@@ -272,8 +273,8 @@ pack_tool
 for target in "$@"; do
     case "$target" in dotnet | image | rpm) continue ;; esac
     compile "$target"
-    [ "$target" != linux-x64 ] || eng/report-stale-methods.sh "$work/$target/netcd.dbg" src/Netcd/FirstMethods.txt
-    [ "$target" != linux-x64 ] || eng/report-stale-methods.sh "$work/$target/netcdctl.dbg" src/Netcd.Ctl/FirstMethods.txt
+    [ "$target" != linux-x64 ] || eng/build/report-stale-methods.sh "$work/$target/netcd.dbg" src/Netcd/FirstMethods.txt
+    [ "$target" != linux-x64 ] || eng/build/report-stale-methods.sh "$work/$target/netcdctl.dbg" src/Netcd.Ctl/FirstMethods.txt
     name="netcd-$version-$target"
     gather "$work/$name" "$target"
     archive "$work" "$name" "$name"

@@ -22,7 +22,7 @@ helm lint --quiet --strict packaging/agent-chart --set backup.url=s3://bucket/pr
 helm package packaging/chart packaging/agent-chart --version "$version" --app-version "$version" --destination "$packages"
 mv "$packages/netcd-$version.tgz" "$packages/netcd-$version-chart.tgz"
 mv "$packages/netcd-backup-agent-$version.tgz" "$packages/netcd-$version-agent-chart.tgz"
-python3 eng/bill-of-materials.py "$version" "$packages" >"$packages/netcd-$version.cdx.json"
+python3 eng/build/bill-of-materials.py "$version" "$packages" >"$packages/netcd-$version.cdx.json"
 
 sums=$(cd "$packages" && find . -type f ! -name SHA256SUMS -printf '%P\n' | sort | xargs sha256sum --)
 echo "$sums" >"$packages/SHA256SUMS"

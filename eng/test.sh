@@ -1,6 +1,6 @@
 #!/bin/sh
 # Builds in Release and runs the tests:
-#   eng/test.sh [options of dotnet test]            all but those of eng/release-check.sh; installs their tools, and starts the native file
+#   eng/test.sh [options of dotnet test]            all but those of eng/check.sh; installs their tools, and starts the native file
 #   eng/test.sh --quick [options of dotnet test]    those that need only the SDK and are short; a tenth of the random inputs
 # The last line is the sum over all test projects: "total: N passed, M failed[, K skipped]".
 set -eu
@@ -52,9 +52,9 @@ if [ "${1:-}" = --quick ]; then
         }' "$results"/*.trx || status=1
 else
     # Without Azurite, the tests that need it fail and say so.
-    { env --default-signal=INT eng/install-test-tools.sh && { eng/azurite.sh || true; }; } &
+    { env --default-signal=INT eng/install-test-tools.sh && { eng/tools/azurite.sh || true; }; } &
     tools=$!
-    eng/etcd35.sh &
+    eng/tools/etcd35.sh &
     etcd35=$!
     dotnet restore netcd.slnx -p:FailOnAdvisories=true
     compile dotnet build netcd.slnx --configuration Release --no-restore

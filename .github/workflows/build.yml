@@ -72,12 +72,12 @@ jobs:
       - uses: ./.github/actions/set-up
         with:
           release: "true"
-      - run: eng/release-check.sh --exhaustive ${{ matrix.checks }}
+      - run: eng/check.sh --exhaustive ${{ matrix.checks }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
           name: release-check-${{ strategy.job-index }}
-          path: artifacts/release-check
+          path: artifacts/checks
 
   release:
     if: github.ref_type == 'tag'

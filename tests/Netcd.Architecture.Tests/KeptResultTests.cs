@@ -21,7 +21,7 @@ public sealed class KeptResultTests : IDisposable
     [Fact]
     public async Task The_release_check_repeats_what_a_change_can_reach()
     {
-        var run = await ScriptRun.OfAsync("/usr/bin/python3", "-B", "-m", "unittest", "discover", "eng/release-check");
+        var run = await ScriptRun.OfAsync("/usr/bin/python3", "-B", "-m", "unittest", "discover", "eng/checks/runner");
 
         Assert.True(run.ExitCode == 0, run.Output);
         Assert.DoesNotContain("Ran 0 tests", run.Output, StringComparison.Ordinal);
@@ -40,9 +40,8 @@ public sealed class KeptResultTests : IDisposable
         await File.WriteAllTextAsync(Path.Combine(_clone.FullName, "dotnet"), Dotnet);
 
         var run = await ScriptRun.OfAsync("bash", "-ec", $$"""
-            mkdir "$0"/{eng,src,proto}
-            cp eng/{package.sh,cache.sh,sysroot.sh} "$0/eng"
-            cp Directory.Build.props "$0"
+            mkdir "$0"/{src,proto}
+            cp --parents Directory.Build.props eng/{package.sh,tools/cache.sh,build/sysroot.sh} "$0"
             cd "$0"
             chmod +x dotnet
             echo first >src/source

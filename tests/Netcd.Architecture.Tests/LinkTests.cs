@@ -5,7 +5,7 @@ namespace Netcd.Architecture.Tests;
 /// <summary>Checks that the links in the Markdown pages point to existing files and headings.</summary>
 public sealed partial class LinkTests
 {
-    private static readonly string[] Folders = ["bench", "docs", "eng/capacity", "eng/kubernetes", "eng/wine", "samples", "src", "tests"];
+    private static readonly string[] Folders = ["bench", "docs", "eng/checks", "samples", "src", "tests"];
 
     [Fact]
     public void No_link_between_pages_is_broken() =>

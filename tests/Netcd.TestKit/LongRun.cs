@@ -15,7 +15,7 @@ public static class LongRun
 
     public static bool IsOn { get; } = Environment.GetEnvironmentVariable("NETCD_LONG") == "1";
 
-    /// <summary>Whether the long tests of the Release tier try all their cases, as in <c>eng/release-check.sh --exhaustive</c>.</summary>
+    /// <summary>Whether the long tests of the Release tier try all their cases, as in <c>eng/check.sh --exhaustive</c>.</summary>
     public static bool IsExhaustive { get; } = IsOn || Environment.GetEnvironmentVariable("NETCD_EXHAUSTIVE") == "1";
 
     /// <summary>Returns the number of random inputs or rounds of a test.</summary>

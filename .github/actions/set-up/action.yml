@@ -20,5 +20,5 @@ runs:
       with:
         micromamba-binary-path: /usr/local/bin/micromamba
         init-shell: none
-    - run: git config --global --add safe.directory "$PWD" && eng/install-test-tools.sh && eng/etcd35.sh && eng/azurite.sh
+    - run: git config --global --add safe.directory "$PWD" && eng/install-test-tools.sh && eng/tools/etcd35.sh && eng/tools/azurite.sh
       shell: sh

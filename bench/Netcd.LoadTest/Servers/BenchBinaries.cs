@@ -46,7 +46,7 @@ internal static partial class BenchBinaries
     /// <summary>Unpacks Debian's etcd 3.5 if it is missing, and returns the path of one of its programs.</summary>
     public static string InstallEtcd35(string program)
     {
-        ChildProcess.Succeed(ServerProgram.InRepository("eng/etcd35.sh"));
+        ChildProcess.Succeed(ServerProgram.InRepository("eng/tools/etcd35.sh"));
         return ServerProgram.Etcd35Tool(program);
     }
 

@@ -24,9 +24,9 @@ public sealed class AzuriteFixture : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Installed.ThrowIfOnlySdk("Azurite");
-        var program = Path.Combine(SourceTree.Root, "eng/azurite/node_modules/.bin/azurite-blob");
+        var program = Path.Combine(SourceTree.Root, "eng/tools/azurite/node_modules/.bin/azurite-blob");
         _azurite = ChildProcess.Start(
-            File.Exists(program) ? program : throw new FileNotFoundException($"There is no {program}: run eng/azurite.sh."),
+            File.Exists(program) ? program : throw new FileNotFoundException($"There is no {program}: run eng/tools/azurite.sh."),
             [
                 "--blobHost", "127.0.0.1", "--blobPort", $"{_port}", "--inMemoryPersistence", "--disableTelemetry",
                 "--skipApiVersionCheck", "--silent",

@@ -5,7 +5,7 @@ using Netcd.Kubernetes.Showing;
 
 namespace Netcd.Ctl.Tests.Past;
 
-/// <summary><c>eng/kubernetes.sh past</c> also compares every kind with Kubernetes' own samples, and with a real API server.</summary>
+/// <summary>The Kubernetes scenario <c>past</c> also compares every kind with real samples, and with a real API server.</summary>
 public sealed class DecoderTests
 {
     private const string Head = """{"apiVersion":"example.com/v1","kind":"Db","metadata":{},"spec":""";

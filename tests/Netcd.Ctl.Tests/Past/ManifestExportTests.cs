@@ -4,7 +4,7 @@ using Netcd.Ctl.Tests.Undo.Kubernetes;
 
 namespace Netcd.Ctl.Tests.Past;
 
-/// <summary>What <c>export --manifests</c> writes. <c>eng/kubernetes.sh controllers</c> applies it under real controllers.</summary>
+/// <summary>What <c>export --manifests</c> writes. The Kubernetes scenario <c>controllers</c> applies it.</summary>
 [Trait("Tier", "Integration")]
 public sealed class ManifestExportTests : IAsyncLifetime
 {

@@ -22,7 +22,7 @@ internal static class SeaweedFs
         ["no_proxy"] = "127.0.0.1",
     };
 
-    /// <summary>Starts the program that WEED names, or the one that <c>eng/release-check.sh</c> has installed.</summary>
+    /// <summary>Starts the program that WEED names, or the one that <c>eng/check.sh</c> has installed.</summary>
     public static ChildProcess Start(string folder)
     {
         var weed = Environment.GetEnvironmentVariable("WEED") ?? $"{DocPage.Repository}/artifacts/seaweedfs/bin/weed";

@@ -5,7 +5,7 @@ namespace Netcd.EndToEnd.Tests.Documents;
 
 /// <summary>A page of the manual and the commands it tells readers to paste: its <c>sh</c> blocks and its command tables.</summary>
 /// <remarks>
-/// <c>sh server</c> blocks modify the machine, so the tests in <c>Installing/</c> run them. <c>eng/kubernetes.sh</c> runs the
+/// <c>sh server</c> blocks modify the machine, so the tests in <c>Installing/</c> run them. <c>eng/checks/kubernetes/run.sh</c> runs the
 /// <c>sh kubernetes</c> blocks, <c>Alerts/</c> the <c>sh alert</c> blocks, and the package tests the <c>sh project</c> blocks.
 /// A page about failures causes none: the script of its name in this folder does, with a function for each heading.
 /// </remarks>
@@ -19,7 +19,7 @@ internal sealed partial class DocPage(string name)
         Directory.EnumerateFiles(Path.Combine(Repository, "docs"), "*.md", SearchOption.AllDirectories)
             .Concat(
                 from folder in Directory.EnumerateDirectories(Path.Combine(Repository, "tests"))
-                    .Concat(["", "bench", "bench/Netcd.FaultTest", "tests"])
+                    .Concat(["", "bench", "tests/Netcd.FaultTest", "tests"])
                 select Path.Combine(Repository, folder, "README.md"))
             .Where(File.Exists)
             .Select(file => Path.GetRelativePath(Repository, file))

@@ -84,7 +84,8 @@ public sealed class PageCommandTests
     [InlineData("docs/bitnami.md", "adoption.py")]
     public void Commands_that_need_Kubernetes_are_covered_by_its_scripts(string page, params string[] files)
     {
-        var script = string.Concat(files.Select(file => File.ReadAllText(Path.Combine(DocPage.Repository, "eng", "kubernetes", file))));
+        var folder = Path.Combine(DocPage.Repository, "eng/checks/kubernetes");
+        var script = string.Concat(files.Select(file => File.ReadAllText(Path.Combine(folder, file))));
         var headings = new DocPage(page).KubernetesBlockHeadings.ToArray();
 
         Assert.NotEmpty(headings);

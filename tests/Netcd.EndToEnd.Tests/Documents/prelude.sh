@@ -73,9 +73,9 @@ check_script() {
 }
 
 check_release_arguments() {
-    check_script eng/release-check.sh
+    check_script eng/check.sh
     for argument; do
-        grep -qF -e "(\"$argument\"," eng/release-check/{main,checks}.py || fail "eng/release-check.sh does not know $argument"
+        grep -qF -e "(\"$argument\"," eng/checks/runner/{main,checks}.py || fail "eng/check.sh does not know $argument"
     done
 }
 

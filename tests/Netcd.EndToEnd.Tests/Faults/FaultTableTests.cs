@@ -4,7 +4,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Faults;
 
-/// <summary>A sample of the table in bench/Netcd.FaultTest/README.md, without its times.</summary>
+/// <summary>A sample of the table in tests/Netcd.FaultTest/README.md, without its times.</summary>
 [Collection(ClusterCollection.Name)]
 [Trait("Tier", "System")]
 public sealed class FaultTableTests

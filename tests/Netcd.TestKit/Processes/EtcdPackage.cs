@@ -29,7 +29,7 @@ public sealed class EtcdPackage : IDisposable
     {
         // A child process copies them. If this one had them open for writing, a child that starts meanwhile would make exec fail.
         ChildProcess.Succeed(
-            Installed.Find("bash"), "-c", Script, "bash", ServerProgram.InRepository("eng/stamp.sh"), version,
+            Installed.Find("bash"), "-c", Script, "bash", ServerProgram.InRepository("eng/build/stamp.sh"), version,
             ServerProgram.Netcd(tests).Path, ServerProgram.Netcdctl(tests), _folder.Path);
         Server = new ServerProgram($"netcd as etcd {version}", _folder.Child("etcd/etcd"), Arguments: []);
     }

@@ -24,7 +24,7 @@ public sealed class EtcdRelease
 
     public ServerProgram Server { get; }
 
-    /// <summary>Returns the release that <c>eng/etcd35.sh</c> unpacks.</summary>
+    /// <summary>Returns the release that <c>eng/tools/etcd35.sh</c> unpacks.</summary>
     public static EtcdRelease Debian35() => new(Path.GetDirectoryName(ServerProgram.Etcd35Tool("etcd"))!); // A file has a folder.
 
     /// <summary>Returns the release whose folder an environment variable names, or null.</summary>

@@ -42,12 +42,12 @@ public sealed record ServerProgram(string Name, string Path, IReadOnlyList<strin
         : PathIn(tests, "NetcdctlProgram");
 
     /// <summary>Returns the path of <c>etcd</c>, <c>etcdctl</c> or <c>etcdutl</c> of version 3.5.</summary>
-    /// <exception cref="FileNotFoundException"><c>eng/etcd35.sh</c> has not run.</exception>
+    /// <exception cref="FileNotFoundException"><c>eng/tools/etcd35.sh</c> has not run.</exception>
     public static string Etcd35Tool(string name)
     {
         Installed.ThrowIfOnlySdk(name);
         var path = InRepository($"artifacts/etcd-3.5/{name}");
-        return File.Exists(path) ? path : throw new FileNotFoundException($"There is no {path}: run eng/etcd35.sh.", path);
+        return File.Exists(path) ? path : throw new FileNotFoundException($"There is no {path}: run eng/tools/etcd35.sh.", path);
     }
 
     public static string InRepository(string path) => System.IO.Path.Combine(PathIn(typeof(ServerProgram).Assembly, "Repository"), path);

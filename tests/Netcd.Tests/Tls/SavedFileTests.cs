@@ -122,7 +122,7 @@ public sealed class SavedFileTests : IDisposable
         Assert.Empty(Problems());
     }
 
-    /// <summary><c>eng/old-linux.sh</c> serves with such a key, where this system's OpenSSL cannot.</summary>
+    /// <summary><c>eng/checks/old-linux/run.sh</c> serves with such a key, where this system's OpenSSL cannot.</summary>
     [Fact]
     public void An_ML_DSA_key_and_signature_work_where_OpenSSL_has_them_and_otherwise_the_error_says_so()
     {

@@ -4,7 +4,7 @@ using Netcd.Raft;
 
 namespace Netcd.Server.Lifecycle;
 
-/// <summary>The etcd release that <c>eng/stamp.sh</c> has written into this program's file (decision 81).</summary>
+/// <summary>The etcd release that <c>eng/build/stamp.sh</c> has written into this program's file (decision 81).</summary>
 public static class ReleaseStamp
 {
     /// <summary>Returns the release, or null in netcd's own packages.</summary>

@@ -5,7 +5,7 @@ using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 
 namespace Netcd.Ctl.Tests.Undo.Kubernetes;
 
-/// <summary>Tests <c>undo --namespace</c> on a real member. <c>eng/kubernetes.sh</c> runs it under real controllers.</summary>
+/// <summary>Tests <c>undo --namespace</c> on a real member. <c>eng/checks/kubernetes/run.sh</c> runs it under real controllers.</summary>
 [Trait("Tier", "Integration")]
 public sealed class NamespaceUndoTests : IDisposable
 {

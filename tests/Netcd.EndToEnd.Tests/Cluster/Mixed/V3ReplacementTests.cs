@@ -50,7 +50,7 @@ public sealed class V3ReplacementTests
     [Trait("Tier", "Release")]
     public Task Netcd_replaces_etcd_34_too() => Netcd_replaces_each_etcd_in_place_and_is_replaced_again("3.4");
 
-    /// <summary><c>eng/upgrade-check.sh</c> names a released netcd, to which it also rolls back. Otherwise one build restarts.</summary>
+    /// <summary><c>eng/check.sh upgrade</c> names a released netcd, to which it also rolls back. Otherwise one build restarts.</summary>
     [Fact]
     public async Task A_netcd_cluster_upgrades_member_by_member()
     {

@@ -2,7 +2,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Cluster.Releases;
 
-/// <summary>The etcd releases that <c>eng/replace.sh</c> names. Both are Debian's 3.5 by default.</summary>
+/// <summary>The etcd releases that <c>eng/checks/replace/run.sh</c> names. Both are Debian's 3.5 by default.</summary>
 internal static class TestReleases
 {
     public static EtcdRelease Etcd { get; } = EtcdRelease.FromVariable("NETCD_ETCD") ?? EtcdRelease.Debian35();

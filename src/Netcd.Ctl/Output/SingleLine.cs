@@ -10,9 +10,13 @@ internal static class SingleLine
     public static string Escape(string value)
     {
         var line = RawText.Printable(value).ReplaceLineEndings("\\n");
-        return line.Any(char.IsControl)
-            ? string.Concat(
-                line.Select(one => char.IsControl(one) ? string.Create(CultureInfo.InvariantCulture, $"\\x{(int)one:x2}") : one.ToString()))
+        return line.Any(static one => char.IsControl(one) || BidiEscapingStream.IsOverride(one))
+            ? string.Concat(line.Select(Escape))
             : line;
     }
+
+    private static string Escape(char one) =>
+        char.IsControl(one) ? string.Create(CultureInfo.InvariantCulture, $"\\x{(int)one:x2}")
+        : BidiEscapingStream.IsOverride(one) ? BidiEscapingStream.Escape(one)
+        : one.ToString();
 }

@@ -31,7 +31,9 @@ internal sealed class Terminal : IDisposable
         system.ReserveClosedStreams();
         var isOutputTerminal = system.TryEnableEscapes(StandardOutputKind.Output);
         var isErrorTerminal = system.TryEnableEscapes(StandardOutputKind.Error);
-        return new(new StdinStream(system.OpenInput()), WriterOf(StandardOutputKind.Output), WriterOf(StandardOutputKind.Error))
+        return new(
+            new StdinStream(system.OpenInput()), WriterOf(StandardOutputKind.Output, isOutputTerminal),
+            WriterOf(StandardOutputKind.Error, isErrorTerminal))
         {
             IsProcessConsole = true,
             IsErrorTerminal = isErrorTerminal,
@@ -148,8 +150,11 @@ internal sealed class Terminal : IDisposable
         }
     }
 
-    private static StreamWriter WriterOf(StandardOutputKind kind) =>
-        new(new StdioStream(kind), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false)) { NewLine = "\n" };
+    private static StreamWriter WriterOf(StandardOutputKind kind, bool isTerminal)
+    {
+        Stream stream = isTerminal ? new BidiEscapingStream(new StdioStream(kind)) : new StdioStream(kind);
+        return new(stream, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false)) { NewLine = "\n" };
+    }
 
     private static string ReadLine(Stream input)
     {

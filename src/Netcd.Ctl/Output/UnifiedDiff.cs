@@ -9,8 +9,8 @@ internal static class UnifiedDiff
 {
     private const int ContextLines = 3;
 
-    /// <summary>The search for the shortest diff costs the square of its length. A longer one replaces all lines that it spans.</summary>
-    private const int ChangedLinesMax = 10_000;
+    /// <summary>Enough for 7,000 changed lines. A diff that costs more to find replaces all lines that it spans.</summary>
+    private const int SearchStepsMax = 25_000_000;
 
     private static readonly CustomFunctionChunker Lines = new(static text => text.Split('\n'));
 
@@ -59,9 +59,7 @@ internal static class UnifiedDiff
         var head = old.AsSpan().CommonPrefixLength(now, StringComparer.Ordinal);
         var tail = Enumerable.Range(1, Math.Min(old.Length, now.Length) - head).TakeWhile(line => old[^line] == now[^line]).Count();
         var (removed, added) = (old[head..^tail], now[head..^tail]);
-        var pairs = removed.Zip(removed.Skip(1)).ToHashSet();
-        pairs.SymmetricExceptWith(added.Zip(added.Skip(1))); // Pairs of lines also show that lines have moved.
-        if (removed is [] or [""] || added is [] or [""] || pairs.Count > ChangedLinesMax) // The library takes "" for no line.
+        if (removed is [] or [""] || added is [] or [""] || !IsSearchShort(removed, added)) // The library takes "" for no line.
         {
             return removed.Length + added.Length == 0 ? [] : [new(head, removed.Length, head, added.Length)];
         }
@@ -71,6 +69,31 @@ internal static class UnifiedDiff
         return [.. shortest.Select(Shift)];
 
         DiffBlock Shift(DiffBlock one) => new(head + one.DeleteStartA, one.DeleteCountA, head + one.InsertStartB, one.InsertCountB);
+    }
+
+    /// <summary>Counts the steps of Myers' search, which the library takes without a limit. They can be the square of the lines.</summary>
+    private static bool IsSearchShort(string[] oldLines, string[] newLines)
+    {
+        var numbers = new Dictionary<string, int>(StringComparer.Ordinal);
+        var (old, now) = (Array.ConvertAll(oldLines, NumberOf), Array.ConvertAll(newLines, NumberOf));
+        var middle = old.Length + now.Length + 1;
+        var furthest = new int[(2 * middle) + 1]; // For each diagonal, the old lines that a script of so many edits can pass.
+        for (var (edits, steps) = (0, 0); ; edits++)
+        {
+            for (var diagonal = -edits; diagonal <= edits; diagonal += 2)
+            {
+                var (left, above) = (furthest[middle + diagonal - 1], furthest[middle + diagonal + 1]);
+                var x = diagonal == -edits || (diagonal != edits && left < above) ? above : left + 1;
+                var equal = x < old.Length && x - diagonal < now.Length ? old.AsSpan(x).CommonPrefixLength(now.AsSpan(x - diagonal)) : 0;
+                furthest[middle + diagonal] = x += equal;
+                if ((steps += 1 + equal) > SearchStepsMax || (x >= old.Length && x - diagonal >= now.Length))
+                {
+                    return steps <= SearchStepsMax;
+                }
+            }
+        }
+
+        int NumberOf(string line) => numbers.TryAdd(line, numbers.Count) ? numbers.Count - 1 : numbers[line];
     }
 
     private static List<string> FormatHunk(List<DiffBlock> blocks, string[] old, string[] now)

@@ -73,7 +73,7 @@ public sealed class EncodedValue
         problem = EncryptionKey is { } key ? $"encrypted at rest with {key}" : Compression is { } way ? $"compressed with {way}" : null;
         try
         {
-            return problem is not null ? null : _envelope is not null ? DecodeProtobuf() : DecodeJson();
+            return problem is not null ? null : _envelope is not null ? DecodeProtobuf() : DecodeJson(new DecodeBudget());
         }
         catch (DecodeLimitException limit)
         {
@@ -118,11 +118,11 @@ public sealed class EncodedValue
         return new KubernetesObject(tree, decoder.UnknownFields);
     }
 
-    private KubernetesObject? DecodeJson() =>
+    private KubernetesObject? DecodeJson(DecodeBudget budget) =>
         (CborTranscoder.IsCbor(_value.Span) || (_value.Span is [(byte)'{', ..] && _value.Span.IndexOf("\"apiVersion\""u8) > 0))
-        && JsonDecoder.Decode(_value, new DecodeBudget(), depth: 0) is JsonObject tree && tree["metadata"] is JsonObject
+        && JsonDecoder.Decode(_value, budget, depth: 0) is JsonObject tree && tree["metadata"] is JsonObject
         && tree.TextOf("apiVersion") != "" && tree.TextOf("kind") != ""
-            ? new KubernetesObject(DefinitionUpgrade.Apply(tree), unknownFields: [])
+            ? new KubernetesObject(DefinitionUpgrade.Apply(tree, budget), unknownFields: [])
             : null;
 
     private ObjectNode ReadRoot()

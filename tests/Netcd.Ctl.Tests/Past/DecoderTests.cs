@@ -124,6 +124,22 @@ public sealed class DecoderTests
     }
 
     [Theory]
+    [InlineData(3_000, 1)]
+    [InlineData(1, 100_000)]
+    public void The_copies_of_a_shared_schema_count_towards_the_limit(int parts, int letters)
+    {
+        var schema = string.Join(',', Enumerable.Repeat($"\"{new string('a', letters)}\"", parts));
+
+        Assert.EndsWith("a\n", Show(Definition(versions: 3)), StringComparison.Ordinal);
+        Assert.Equal("too large to show", Show(Definition(versions: 3_000)));
+
+        byte[] Definition(int versions) => Encoding.UTF8.GetBytes($$$"""
+            {"apiVersion":"apiextensions.k8s.io/v1beta1","kind":"CustomResourceDefinition","metadata":{},
+            "spec":{"versions":[{{{string.Join(',', Enumerable.Repeat("{}", versions))}}}],"validation":[{{{schema}}}]}}
+            """);
+    }
+
+    [Theory]
     [InlineData("""{"kind":"Secrat","apiVersion":"v1","metadata":{},"data":{"a":"b2xk"}}""")]
     [InlineData("""{"kind":"Secret","apiVersiom":"v1","metadata":{},"data":{"a":"b2xk"}}""")]
     [InlineData("""{"kind":"Secret","apiVersion":"v1","metadatb":{},"data":{"a":"b2xk"}}""")]

@@ -11,9 +11,33 @@ public sealed class UnifiedDiffTests
     [InlineData(null, "a\n", "@@ -0,0 +1 @@|+a")]
     [InlineData("a", "a\n", "@@ -1 +1,2 @@| a|+")]
     [InlineData("a", "a\r\u001b[2J", "@@ -1 +1 @@|-a|+a\\n\\x1b[2J")]
+    [InlineData("a", "a\u202eb\u200f", "@@ -1 +1 @@|-a|+a\\u202eb\u200f")]
     [InlineData("a", "a", "")]
     public void It_has_the_format_of_diff_u(string? before, string? after, string lines) =>
         Assert.Equal(lines, string.Join('|', UnifiedDiff.Between(before, after)));
+
+    [Fact]
+    public void Repeated_lines_that_are_dealt_anew_are_replaced_as_a_whole()
+    {
+        var random = new Random(1);
+
+        var lines = UnifiedDiff.Between($"a\n{Deal()}\na", $"b\n{Deal()}\nb");
+
+        Assert.Equal(["@@ -1,65538 +1,65538 @@"], lines.Where(static line => line[0] is '@' or ' '));
+
+        string Deal() => string.Join('\n', Enumerable.Range(0, 65_536).Select(_ => random.Next(16)));
+    }
+
+    [Fact]
+    public void A_few_changes_among_many_repeated_lines_are_shown_alone()
+    {
+        string[] old = [.. Enumerable.Range(0, 65_536).Select(static line => $"{line % 16}")];
+
+        var lines = UnifiedDiff.Between(
+            string.Join('\n', old), string.Join('\n', old.Select(static (text, line) => line % 1_000 == 500 ? "new" : text)));
+
+        Assert.Equal(2 * 66, lines.Count(static line => line[0] is '+' or '-'));
+    }
 
     [Theory]
     [InlineData(1, 300, 40, 4)]

@@ -64,6 +64,17 @@ public sealed class TerminalTests : IAsyncLifetime
         Assert.DoesNotContain(Escape + "3", piped, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("get /bidi")]
+    [InlineData("--output json get /bidi")]
+    public async Task A_bidirectional_override_reaches_a_pipe_but_no_terminal(string command)
+    {
+        await Netcdctl.RunAtAsync(Url, "set", "/bidi", "\u20ac\u202egpj\u2066");
+
+        Assert.Contains("\u20ac\\u202egpj\\u2066", (await PseudoTerminal.RunAsync($"{Ctl} {command}")).Screen, StringComparison.Ordinal);
+        Assert.Contains("\u202egpj", (await PseudoTerminal.RunAsync($"{Ctl} {command} | cat")).Screen, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Top_redraws_its_table_on_a_terminal_until_interrupted()
     {

@@ -12,6 +12,8 @@ namespace Netcd.Ctl.Tools.Past;
 /// <summary>How a value has changed, for <c>diff</c>, <c>archive changes</c> and <c>undo</c>. An absent value is null.</summary>
 internal sealed class ValueDiff
 {
+    private const int IndentationBytesMax = 4_000_000;
+
     private readonly string? _before;
     private readonly string? _after;
 
@@ -51,7 +53,7 @@ internal sealed class ValueDiff
         : Utf8.IsValid(bytes.Span) && !bytes.Span.Contains((byte)0) ? Encoding.UTF8.GetString(bytes.Span)
         : $"# binary, {bytes.Length} bytes";
 
-    /// <summary>Gives each field of JSON on one line a line of its own. Returns null for any other value.</summary>
+    /// <summary>Gives each field of JSON on one line a line of its own. Returns null for any other value, or too long a text.</summary>
     private static string? Indent(ReadOnlyMemory<byte> value)
     {
         if (value.Span is not [(byte)'{' or (byte)'[', ..] || !Utf8.IsValid(value.Span) || value.Span[..^1].Contains((byte)'\n'))
@@ -61,6 +63,15 @@ internal sealed class ValueDiff
 
         try
         {
+            var indentation = 0;
+            for (var reader = new Utf8JsonReader(value.Span); reader.Read();)
+            {
+                if ((indentation += 2 * reader.CurrentDepth) > IndentationBytesMax)
+                {
+                    return null;
+                }
+            }
+
             using var document = JsonDocument.Parse(value);
             var output = new ArrayBufferWriter<byte>();
             using var json = new Utf8JsonWriter(

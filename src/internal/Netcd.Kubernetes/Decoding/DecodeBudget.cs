@@ -31,7 +31,7 @@ internal sealed class DecodeBudget
     /// <summary>Accounts for a text, in which each blank may begin a line.</summary>
     public string AddText(string text, int depth)
     {
-        Add(2L * depth * (text.AsSpan().Count(' ') + text.AsSpan().Count('\n')));
+        Add(text.Length + (2L * depth * (text.AsSpan().Count(' ') + text.AsSpan().Count('\n'))));
         return text;
     }
 

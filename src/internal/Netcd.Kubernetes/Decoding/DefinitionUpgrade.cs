@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -6,6 +7,8 @@ namespace Netcd.Kubernetes.Decoding;
 /// <summary>The API server stores a resource definition as <c>v1beta1</c>, which is smaller, and serves it only as <c>v1</c>.</summary>
 internal static class DefinitionUpgrade
 {
+    private const int VersionFieldDepth = 4;
+
     /// <summary>What <c>v1beta1</c> has once if it is the same in all versions, and the name of that in a version.</summary>
     private static readonly (string Shared, string Own)[] PerVersion =
     [
@@ -14,7 +17,7 @@ internal static class DefinitionUpgrade
     ];
 
     /// <summary>Changes a definition, and returns any other object as it is.</summary>
-    public static JsonObject Apply(JsonObject tree)
+    public static JsonObject Apply(JsonObject tree, DecodeBudget budget)
     {
         if (tree.TextOf("apiVersion") != "apiextensions.k8s.io/v1beta1"
             || tree["spec"] is not JsonObject spec || spec["versions"] is not JsonArray versions)
@@ -33,7 +36,11 @@ internal static class DefinitionUpgrade
         {
             if (Take(spec, shared) is { } value)
             {
-                versions.OfType<JsonObject>().ToList().ForEach(version => version[own] = value.DeepClone());
+                var json = Encoding.UTF8.GetBytes(value.ToJsonString());
+                foreach (var version in versions.OfType<JsonObject>())
+                {
+                    version[own] = JsonDecoder.Decode(json, budget, VersionFieldDepth);
+                }
             }
         }
 

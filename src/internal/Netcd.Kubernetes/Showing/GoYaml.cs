@@ -50,8 +50,13 @@ internal static partial class GoYaml
 
     private static (double Value, int Digits) NumberAt(string text, int start)
     {
-        var digits = string.Concat(text.Skip(start).TakeWhile(char.IsAsciiDigit));
-        return (digits == "" ? 0 : double.Parse(digits, CultureInfo.InvariantCulture), digits.Length);
+        var (value, end) = (0.0, start);
+        for (; end < text.Length && char.IsAsciiDigit(text[end]); end++)
+        {
+            value = (value * 10) + (text[end] - '0');
+        }
+
+        return (value, end - start);
     }
 
     [GeneratedRegex(@"[\p{Cc}\p{Cs}\u2028\u2029\ufeff\ufffe\uffff-[\n]]| \n|^\n\z")]

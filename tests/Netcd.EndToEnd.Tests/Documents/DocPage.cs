@@ -19,7 +19,7 @@ internal sealed partial class DocPage(string name)
         Directory.EnumerateFiles(Path.Combine(Repository, "docs"), "*.md", SearchOption.AllDirectories)
             .Concat(
                 from folder in Directory.EnumerateDirectories(Path.Combine(Repository, "tests"))
-                    .Concat(["", "bench", "tests/Netcd.FaultTest", "tests"])
+                    .Concat(["", "bench", "tests"])
                 select Path.Combine(Repository, folder, "README.md"))
             .Where(File.Exists)
             .Select(file => Path.GetRelativePath(Repository, file))

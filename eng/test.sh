@@ -36,7 +36,7 @@ run_tests() { # niceness, options of dotnet test
     shift
     # A shell has its background jobs ignore Ctrl-C, and all that they start; tests send it to netcdctl.
     env --default-signal=INT nice -n "$niceness" dotnet test eng/tests.proj --configuration Release --no-build \
-        --logger trx --results-directory "$results" "$@"
+        --results-directory "$results" "$@"
 }
 
 status=0

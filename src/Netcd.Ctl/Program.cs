@@ -1,12 +1,13 @@
 using System.Collections;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Dispatch;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
 using Netcd.Ctl.Tools.Certificates;
 using Netcd.Ctl.Tools.Diagnosis;
 using Netcd.Ctl.Tools.Migration;
-using Netcd.Ctl.Tools.Past;
+using Netcd.Ctl.Tools.Reading;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.Tools.Subtrees;
 using Netcd.Ctl.Tools.Trial;
@@ -32,9 +33,10 @@ internal static class Program
     [
         RecoveryCommands.Backup, V2HealthCommand.Command, .. V2KeyCommands.All, .. V2WatchCommands.All,
         V2MemberCommands.Group, V2UserCommands.Group, V2RoleCommands.Group, V2AuthToggleCommands.Group,
-        .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command, BenchCommand.Command,
-        DiskUsageCommand.Command, MigrateCommand.Command, ArchiveCommands.Group, UndoCommand.Command, V2HealthCommand.EndpointGroup,
-        ScrubCommand.Command, CertCommands.Group, TrialCommands.Group, DiffCommand.Command,
+        ExportCommand.Command, .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command,
+        BenchCommand.Command, DiskUsageCommand.Command, MigrateCommand.Command, ArchiveCommands.GroupWith(ChangesCommand.Command),
+        UndoCommand.Command, V2HealthCommand.EndpointGroup, ScrubCommand.Command, CertCommands.Group, TrialCommands.Group,
+        DiffCommand.Command,
     ];
 
     private static async Task<int> Main(string[] args)

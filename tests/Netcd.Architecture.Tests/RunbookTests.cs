@@ -23,7 +23,7 @@ public sealed partial class RunbookTests
     [Fact]
     public void Doctor_names_only_sections_that_exist()
     {
-        var named = EnumMember().Matches(Read("src/Netcd.Ctl/Tools/Diagnosis/Alert.cs")).Select(member => member.Groups[1].Value).ToArray();
+        var named = EnumMember().Matches(Read("src/Netcd.Ctl/Tools/Findings/Alert.cs")).Select(member => member.Groups[1].Value).ToArray();
 
         Assert.NotEmpty(named);
         Assert.Empty(named.Except(Sections.Select(NameOf)));

@@ -1,3 +1,5 @@
+using Netcd.Ctl.Output;
+
 namespace Netcd.Ctl.CommandLine;
 
 /// <summary>A command, or a group of subcommands such as <c>member</c>.</summary>

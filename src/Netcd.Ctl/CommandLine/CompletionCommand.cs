@@ -1,3 +1,5 @@
+using Netcd.Ctl.Output;
+
 namespace Netcd.Ctl.CommandLine;
 
 /// <summary>The <c>completion</c> command, which prints shell completion scripts.</summary>

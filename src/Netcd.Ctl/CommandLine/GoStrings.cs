@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Numerics;
 using System.Text;
 using System.Text.RegularExpressions;
+using Netcd.Ctl.Output;
 using Netcd.GoText;
 
 namespace Netcd.Ctl.CommandLine;

@@ -1,4 +1,5 @@
 using Netcd.Client.V3;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.CommandLine;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.Ctl.Output;
 using Netcd.Platform;
 
 namespace Netcd.Ctl.CommandLine;

@@ -1,3 +1,5 @@
+using Netcd.Ctl.Output;
+
 namespace Netcd.Ctl.CommandLine;
 
 /// <summary>The exit codes of the v3 commands of etcdctl and of etcdutl, which scripts depend on.</summary>

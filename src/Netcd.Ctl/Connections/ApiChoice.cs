@@ -6,7 +6,7 @@ namespace Netcd.Ctl.Connections;
 /// <summary>The rule for the API of a line that both can run: <c>--api</c>, then <c>ETCDCTL_API</c>, then the cluster.</summary>
 internal static class ApiChoice
 {
-    /// <summary><see cref="ApiSelector"/> reads it, wherever it stands, into <see cref="Invocation.Api"/>.</summary>
+    /// <summary><c>ApiSelector</c> reads it, wherever it stands, into <see cref="Invocation.Api"/>.</summary>
     public static CommandFlag Flag { get; } =
         new(FlagKind.Text, "api", "2 or 3: the API whose keys are meant (default: ETCDCTL_API, or the one that the cluster uses)")
         {

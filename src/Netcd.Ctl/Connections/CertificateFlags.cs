@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Client;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.Platform;
 using Netcd.Platform.Tls;
 using Netcd.SharedSource.Clients;

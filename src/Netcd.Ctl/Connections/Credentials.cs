@@ -1,5 +1,6 @@
 using System.Text.Unicode;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.SharedSource;
 
 namespace Netcd.Ctl.Connections;

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Connections;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Connections;
 

@@ -1,8 +1,8 @@
 using System.Net;
+using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
-using Netcd.Ctl.V3.Keys;
 
 namespace Netcd.Ctl.Connections;
 
@@ -33,7 +33,7 @@ internal sealed record GrpcPort(StatusResponse? Status, bool IsHealthy)
         }
 
         var (responds, status) = await SendAsync(options, (client, stop) => client.Maintenance.StatusAsync(cancellationToken: stop));
-        var read = new RangeRequest { Key = V3KeyCommands.BytesOf("health"), CountOnly = true };
+        var read = new RangeRequest { Key = ByteString.CopyFromUtf8("health"), CountOnly = true };
         return !responds ? null : new GrpcPort(
             status,
             status is not { Leader: 0 } && (await SendAsync(options with { UserName = null }, (client, stop) =>

@@ -1,5 +1,6 @@
 using System.Net;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.Srv;
 
 namespace Netcd.Ctl.Connections;

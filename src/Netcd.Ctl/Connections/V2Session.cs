@@ -1,6 +1,7 @@
 using Netcd.Client;
 using Netcd.Client.Members;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Connections;
 

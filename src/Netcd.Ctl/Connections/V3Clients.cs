@@ -1,6 +1,7 @@
 using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Connections;
 

@@ -1,21 +1,16 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Printing;
 
 namespace Netcd.Ctl.Connections;
 
 /// <summary>The global flags of the v3 commands. Each has a variable: <c>ETCDCTL_DIAL_TIMEOUT</c> for <c>--dial-timeout</c>.</summary>
 internal static class V3GlobalFlags
 {
-    public static CommandFlag WriteOut { get; } =
-        new(FlagKind.Text, "write-out, w", "set the output format (fields, json, protobuf, simple, table)", "simple")
-        {
-            Choices = ["simple", "json", "table", "fields", "protobuf"],
-        };
-
     public static IReadOnlyList<CommandFlag> All { get; } =
     [
         new(FlagKind.List, "endpoints", "gRPC endpoints", "127.0.0.1:2379"),
         new(FlagKind.Switch, "debug", "enable client-side debug logging"),
-        WriteOut,
+        V3Output.WriteOut,
         new(FlagKind.Switch, "hex", "print byte strings as hex encoded strings"),
         new(FlagKind.Duration, "dial-timeout", "dial timeout for client connections", "2s"),
         new(FlagKind.Duration, "command-timeout", "timeout for short running command (excluding dial timeout)", "5s"),

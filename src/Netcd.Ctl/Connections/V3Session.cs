@@ -2,7 +2,8 @@ using System.Globalization;
 using Grpc.Core;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.V3.Printing;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 
 namespace Netcd.Ctl.Connections;
 

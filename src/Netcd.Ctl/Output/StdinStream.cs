@@ -1,4 +1,3 @@
-using Netcd.Ctl.CommandLine;
 using Netcd.Platform;
 
 namespace Netcd.Ctl.Output;

@@ -1,5 +1,4 @@
 using System.Text;
-using Netcd.Ctl.CommandLine;
 using Netcd.Platform;
 
 namespace Netcd.Ctl.Output;

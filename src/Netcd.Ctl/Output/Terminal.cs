@@ -1,5 +1,4 @@
 using System.Text;
-using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output.Progress;
 using Netcd.Platform;
 

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.Platform;
 
 namespace Netcd.Ctl.V3;

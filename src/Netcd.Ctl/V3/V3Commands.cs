@@ -1,5 +1,8 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Dispatch;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.Ctl.V3.Cluster;
 using Netcd.Ctl.V3.Keys;
 using Netcd.Ctl.V3.Leases;
@@ -29,7 +32,7 @@ internal static class V3Commands
 
     public static Command Etcdutl() => new("etcdutl", "An administrative command line tool for etcd3.")
     {
-        Flags = [V3GlobalFlags.WriteOut, OfflineCommands.LockTimeout],
+        Flags = [V3Output.WriteOut, OfflineCommands.LockTimeout],
         Subcommands =
         [
             OfflineCommands.Backup, OfflineCommands.Defrag, OfflineCommands.EtcdutlSnapshot, Version("etcdutl"), V2StoreCheck.Group,

@@ -9,6 +9,7 @@ using Netcd.Mvcc.Watching;
 using Netcd.Raft;
 using Netcd.Server.Admission;
 using Netcd.Server.Backup;
+using Netcd.Server.Backup.Reading;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Applying;
 using Netcd.Server.Compatibility.Peers;

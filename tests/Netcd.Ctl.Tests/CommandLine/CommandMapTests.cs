@@ -1,5 +1,6 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Dispatch;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.V3;
 

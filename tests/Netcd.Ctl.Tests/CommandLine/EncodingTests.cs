@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.Ctl.Tests.Diagnosis;
 using Netcd.TestKit.Processes;
 

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Client;
 using Netcd.Ctl.Tools.Diagnosis;
+using Netcd.Ctl.Tools.Findings;
 using Netcd.TestKit.Certificates;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.Time;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tests.Differential;
 using Netcd.Ctl.Tools.Recovery;

@@ -2,8 +2,8 @@ using System.IO.Pipes;
 using System.Security.Cryptography;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Tests.Undo.Kubernetes;
+using Netcd.Ctl.Tools.Past;
 using Netcd.Ctl.Tools.Undo.Kubernetes;
-using Netcd.Ctl.Tools.Undo.Sources;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Fixtures;
 
@@ -195,7 +195,7 @@ public sealed class UndoSourceTests : IDisposable
             files.WriteAll("/saved.db", await File.ReadAllBytesAsync(_cluster.SnapshotFile));
             using var source = new SnapshotSource("/saved.db", skipsHashCheck: false, files);
             source.Open(hashesBesideRead: false);
-            await source.MoveToAsync(UndoPoint.Of(source.LastRevision));
+            await source.MoveToAsync(PastPoint.Of(source.LastRevision));
             var readBytes = 0L;
             files.OnRead = (_, _, bytes) => readBytes += bytes;
             return ((await Registry.FindAsync(Member.V3, source, key))?.Prefix, readBytes);

@@ -1,10 +1,7 @@
 using System.Text.Json;
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Past;
-using Netcd.Ctl.Tools.Recovery;
-using Netcd.Ctl.Tools.Undo;
+using Netcd.Ctl.Printing;
 using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
 
@@ -13,7 +10,7 @@ namespace Netcd.Ctl.Tools.Archive;
 /// <summary>The commands for a continuous backup, besides <c>restore</c>.</summary>
 internal static class ArchiveCommands
 {
-    public static Command Group { get; } = new("archive", "inspect a continuous backup, or list past changes of keys")
+    public static Command GroupWith(Command changes) => new("archive", "inspect a continuous backup, or list past changes of keys")
     {
         IsEtcdctlCommand = false,
         Subcommands =
@@ -44,26 +41,7 @@ internal static class ArchiveCommands
                     ? ForEachHistory(call, session, Verify, records: true)
                     : Task.FromResult(VerifyKept(call, session))),
             },
-            new("changes", "list the changes of the keys with a prefix; a continuous backup adds their times and users")
-            {
-                Arguments = "<prefix>",
-                IsEtcdctlCommand = false,
-                Flags =
-                [
-                    .. ArchiveFlags.Source,
-                    UndoFlags.Snapshot,
-                    UndoFlags.SkipHashCheck,
-                    ApiChoice.Flag,
-                    new(FlagKind.Text, "namespace", "list the objects of this Kubernetes namespace, by kind and name"),
-                    PastFlags.Only,
-                    new(FlagKind.Switch, "diff", "show each change as a diff"),
-                    PastFlags.ShowSecrets,
-                    new(FlagKind.Text, "since", "the start: a time such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
-                    new(FlagKind.Text, "until", "the end, in the same form"),
-                ],
-                Activity = "searching for changes",
-                Run = ChangesCommand.RunAsync,
-            },
+            changes,
             KeepCommand.Command,
             DeleteCommand.Command,
             new("dismiss", "stop warning that the cluster lacks the writes of the timeline --history; deletes nothing")
@@ -173,7 +151,7 @@ internal static class ArchiveCommands
     {
         var timeline = call.Flags.Text("history").Length > 0
             ? session.Timelines[0].Key
-            : throw ArchiveFlags.Error("--history is missing: it names the timeline whose writes nobody needs");
+            : throw CommandException.Usage("--history is missing: it names the timeline whose writes nobody needs");
         var left = new LeftTimelines(session.Store);
         left.Dismiss(timeline);
         ResultPrinter.Print(

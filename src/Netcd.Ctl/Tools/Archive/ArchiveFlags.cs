@@ -1,6 +1,6 @@
 using System.Globalization;
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Tools.Recovery;
+using Netcd.Ctl.Output;
 using Netcd.GoText;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Repair;
@@ -40,7 +40,7 @@ internal static class ArchiveFlags
         call.Flags.Find(Kept.Name) is not null && call.Flags.IsGiven(Kept.Name) ? call.Flags.Text(Kept.Name) : null;
 
     public static PointInTime PointInTimeOf(Invocation call) => PointInTime.Count(flag => call.Flags.IsGiven(flag.Name)) > 1
-        ? throw Error("give only one of --at, --revision and --v2-index")
+        ? throw CommandException.Usage("give only one of --at, --revision and --v2-index")
         : new PointInTime
         {
             Time = TimeOf(call, "at"),
@@ -62,8 +62,8 @@ internal static class ArchiveFlags
         return GoDuration.TryParse(text, out var ago) ? now - ago.Duration()
             : !DateTimeOffset.TryParseExact(
                 text.ToUpperInvariant(), TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-                ? throw Error($"--{flag} must be a time with a zone, such as 2026-03-01T12:00:00Z or 2026-03-01T13:00+01:00, or 10m")
-            : time > now.AddMinutes(1) ? throw Error($"--{flag} is in the future. Check its zone")
+                ? throw CommandException.Usage($"--{flag} must be a time with a zone, such as 2026-03-01T12:00:00Z or 2026-03-01T13:00+01:00, or 10m")
+            : time > now.AddMinutes(1) ? throw CommandException.Usage($"--{flag} is in the future. Check its zone")
             : time;
     }
 
@@ -71,7 +71,7 @@ internal static class ArchiveFlags
     public static string QuoteLocation(Invocation call) => string.Join(
         ' ',
         from flag in (string[])["backup-url", "backup-key-file"]
-        where SourceDirectory.Optional(call, flag) is not null
+        where call.Flags.Text(flag) != ""
         select $"--{flag} {DamageAdvice.Quote(call.Flags.Text(flag))}");
 
     /// <summary>For a command that changes the backup.</summary>
@@ -79,9 +79,7 @@ internal static class ArchiveFlags
     {
         if (call.Flags.Switch("include-deleted"))
         {
-            throw Error("--include-deleted is only for commands that read the backup");
+            throw CommandException.Usage("--include-deleted is only for commands that read the backup");
         }
     }
-
-    public static CommandException Error(string reason) => new(ExitCode.BadArguments, $"Error:  {reason}.");
 }

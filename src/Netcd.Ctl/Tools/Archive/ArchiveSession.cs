@@ -1,5 +1,6 @@
 using Netcd.AzureBlobs;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.Disk.Objects;
 using Netcd.S3;
 using Netcd.Server.Backup;
@@ -31,7 +32,7 @@ internal sealed class ArchiveSession : IDisposable
     public ArchiveSpan? Kept => field ??= ArchiveFlags.KeptOf(_call) is not { } name ? null
         : KeptPoints is [var point, ..] ? ArchiveSpan.ReadKept(Store, point)
         : Store.ListKept().Where(other => other.KeptAs == name).ToList() is [{ Chain.TimelineId: var timeline }, ..]
-            ? throw ArchiveFlags.Error($"the kept point {name} is of history {timeline}. Leave out --history")
+            ? throw CommandException.Usage($"the kept point {name} is of history {timeline}. Leave out --history")
         : throw NoKeptPoint(name);
 
     /// <summary>The kept points that <c>--history</c> and <c>--kept</c> select, oldest first.</summary>
@@ -52,10 +53,10 @@ internal sealed class ArchiveSession : IDisposable
 
     /// <summary>Those that <c>--history</c> selects; at least one.</summary>
     public IReadOnlyList<IGrouping<string, BaseName>> Timelines => AllTimelines.Count == 0
-        ? throw ArchiveFlags.Error(DescribeAbsence())
+        ? throw CommandException.Usage(DescribeAbsence())
         : _call.Flags.Text("history") is not { Length: > 0 } wanted ? AllTimelines
         : AllTimelines.Where(timeline => timeline.Key.Equals(wanted, StringComparison.OrdinalIgnoreCase)).ToList() is [_] found ? found
-        : throw ArchiveFlags.Error(
+        : throw CommandException.Usage(
             $"the backup has no history {wanted}, but {string.Join(", ", AllTimelines.Select(static one => one.Key))}");
 
     /// <summary>Those of them that nobody has dismissed, unless that leaves none.</summary>
@@ -68,10 +69,10 @@ internal sealed class ArchiveSession : IDisposable
     {
         var url = call.Flags.Text("backup-url") is { Length: > 0 } text
             ? text
-            : throw ArchiveFlags.Error("--backup-url is missing: the value that the members have");
+            : throw CommandException.Usage("--backup-url is missing: the value that the members have");
         if (IncludesDeleted(call) && !ObjectStores.IsBucket(url))
         {
-            throw ArchiveFlags.Error("--include-deleted needs an s3:// or azblob:// URL: a directory keeps no versions");
+            throw CommandException.Usage("--include-deleted needs an s3:// or azblob:// URL: a directory keeps no versions");
         }
 
         try
@@ -91,13 +92,13 @@ internal sealed class ArchiveSession : IDisposable
     }
 
     public static CommandException NoKeptPoint(string name) =>
-        ArchiveFlags.Error($"the backup has no kept point \"{name}\"; \"netcdctl archive list\" shows those that it has");
+        CommandException.Usage($"the backup has no kept point \"{name}\"; \"netcdctl archive list\" shows those that it has");
 
     /// <summary>Reads the kept point or the timeline that is meant. The newest may be of a cluster that has lost its data.</summary>
     public IReadOnlyList<ArchiveSpan> ReadHistory() => Kept is { } kept ? [kept]
         : (Timelines.FirstOrDefault(timeline => timeline.Key == OwnTimeline) ?? (Candidates is [var only] ? only : null)) is { } bases
         ? ArchiveSpan.Read(Store, bases)
-        : throw ArchiveFlags.Error(
+        : throw CommandException.Usage(
             $"several clusters have written there. Choose with --history {string.Join(" or ", Timelines.Select(static one => one.Key))}; "
             + "\"netcdctl archive list\" shows their times");
 

@@ -1,5 +1,5 @@
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Diagnosis;
+using Netcd.Ctl.Tools.Findings;
 using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Archive;

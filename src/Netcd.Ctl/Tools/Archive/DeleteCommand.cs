@@ -1,6 +1,6 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Recovery;
+using Netcd.Ctl.Printing;
 using Netcd.Server.Backup.Keeping;
 
 namespace Netcd.Ctl.Tools.Archive;
@@ -24,7 +24,7 @@ internal static class DeleteCommand
         // An empty --kept, as from an unset variable, must not turn into the deletion of a timeline.
         var kept = ArchiveFlags.KeptOf(call);
         return (kept is not null) == call.Flags.IsGiven("history")
-            ? throw ArchiveFlags.Error("give either --kept or --history")
+            ? throw CommandException.Usage("give either --kept or --history")
             : ArchiveSession.RunAsync(
                 call, session => Task.FromResult(kept is null ? DeleteTimeline(call, session) : DeleteKept(call, session, kept)));
     }
@@ -62,7 +62,7 @@ internal static class DeleteCommand
 
         if (!console.IsErrorTerminal || !console.IsInputTerminal)
         {
-            throw ArchiveFlags.Error($"this would delete {what}. If that is meant, add --yes");
+            throw CommandException.Usage($"this would delete {what}. If that is meant, add --yes");
         }
 
         if (!console.Confirm($"This will delete {what}."))

@@ -1,5 +1,6 @@
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Tools.Recovery;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Keeping;
 
@@ -22,7 +23,7 @@ internal static class KeepCommand
         var (name, pointInTime) = (call.Argument(index: 0, "a name is required"), ArchiveFlags.PointInTimeOf(call));
         ArchiveFlags.RefuseDeleted(call);
         return !KeptPoints.IsValidName(name)
-            ? throw ArchiveFlags.Error($"the name of a kept point has {KeptPoints.NameRule}")
+            ? throw CommandException.Usage($"the name of a kept point has {KeptPoints.NameRule}")
             : ArchiveSession.RunAsync(call, session => Task.FromResult(Keep(call, session, name, pointInTime)));
     }
 
@@ -31,7 +32,7 @@ internal static class KeepCommand
         var points = new KeptPoints(session.Store);
         if (points.ListObjects(name).Count > 0)
         {
-            throw ArchiveFlags.Error(
+            throw CommandException.Usage(
                 $"the backup has a kept point {name}, or the start of one. Choose another name, or run "
                     + $"\"netcdctl archive delete --kept {name}\" first");
         }
@@ -42,7 +43,7 @@ internal static class KeepCommand
         var state = new BackupState(timeline, Heartbeat.Read(session.Store, span), Verification: null, [], call.Clock.GetUtcNow());
         if (!pointInTime.IsChosen && !state.IsCurrent)
         {
-            throw ArchiveFlags.Error(
+            throw CommandException.Usage(
                 $"the backup is not current: it is complete only until {state.End}. To keep that moment, give --at {state.End.TimeText}");
         }
 

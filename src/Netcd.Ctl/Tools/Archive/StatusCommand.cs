@@ -1,9 +1,8 @@
 using System.Text.Json;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Diagnosis;
-using Netcd.Ctl.Tools.Recovery;
-using Netcd.Ctl.V3.Printing;
+using Netcd.Ctl.Printing;
+using Netcd.Ctl.Tools.Findings;
 using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Archive;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Certificates;
 

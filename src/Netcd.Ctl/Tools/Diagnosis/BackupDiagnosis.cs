@@ -1,3 +1,5 @@
+using Netcd.Ctl.Tools.Findings;
+
 namespace Netcd.Ctl.Tools.Diagnosis;
 
 /// <summary>Checks the continuous backup, if a member has one.</summary>

@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Client;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Findings;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

@@ -3,8 +3,9 @@ using Netcd.Client.Members;
 using Netcd.Client.Statistics;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
-using Netcd.Ctl.V2.Keys;
+using Netcd.Ctl.Tools.Findings;
 using Netcd.Raft;
 
 namespace Netcd.Ctl.Tools.Diagnosis;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Client;
+using Netcd.Ctl.Tools.Findings;
 using Netcd.SharedSource;
 
 namespace Netcd.Ctl.Tools.Diagnosis;

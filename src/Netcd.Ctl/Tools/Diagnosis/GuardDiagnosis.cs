@@ -1,4 +1,5 @@
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Findings;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

@@ -1,5 +1,6 @@
 using Netcd.Client.Members;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Findings;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

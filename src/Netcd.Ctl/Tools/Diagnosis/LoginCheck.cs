@@ -1,5 +1,6 @@
 using System.Net;
 using Netcd.Client;
+using Netcd.Ctl.Tools.Findings;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

@@ -1,4 +1,5 @@
 using Netcd.Client.Members;
+using Netcd.Ctl.Tools.Findings;
 using Netcd.Server.Repair;
 
 namespace Netcd.Ctl.Tools.Diagnosis;

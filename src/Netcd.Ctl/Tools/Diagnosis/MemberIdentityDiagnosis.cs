@@ -1,4 +1,5 @@
 using Netcd.Client.Members;
+using Netcd.Ctl.Tools.Findings;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

@@ -1,8 +1,8 @@
 using Netcd.Client;
 using Netcd.Client.Members;
 using Netcd.Client.Statistics;
-using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

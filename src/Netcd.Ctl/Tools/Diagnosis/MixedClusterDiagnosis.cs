@@ -1,4 +1,5 @@
 using System.Globalization;
+using Netcd.Ctl.Tools.Findings;
 using Netcd.Mvcc.Commands;
 
 namespace Netcd.Ctl.Tools.Diagnosis;

@@ -1,6 +1,7 @@
 using System.Net;
 using Netcd.Client;
 using Netcd.Client.Statistics;
+using Netcd.Ctl.Tools.Findings;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

@@ -6,7 +6,7 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Output.Progress;
-using Netcd.Ctl.Tools.Recovery;
+using Netcd.Ctl.Printing;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

@@ -1,4 +1,5 @@
 using Netcd.Client.Statistics;
+using Netcd.Ctl.Tools.Findings;
 using Netcd.Server.Quotas;
 
 namespace Netcd.Ctl.Tools.Diagnosis;

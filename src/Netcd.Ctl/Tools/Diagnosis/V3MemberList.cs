@@ -4,8 +4,8 @@ using Netcd.Client.Members;
 using Netcd.Client.Statistics;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
-using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

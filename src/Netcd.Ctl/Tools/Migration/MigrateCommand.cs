@@ -5,7 +5,6 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Subtrees;
-using Netcd.Ctl.V2.Keys;
 
 namespace Netcd.Ctl.Tools.Migration;
 
@@ -86,13 +85,13 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
         }
 
         string[] hidden = [.. call.Flags.List("hidden").Select(V2KeyInvocation.Clean).Distinct()];
-        if (hidden.FirstOrDefault(key => !MigrationPlan.IsBelow(key, top) || key.Split('/')[^1] is not ['_', ..]) is { } wrong)
+        if (hidden.FirstOrDefault(key => !V2Paths.IsBelow(key, top) || key.Split('/')[^1] is not ['_', ..]) is { } wrong)
         {
             throw new CommandException(
-                ExitCode.BadArguments, $"Error:  --hidden {wrong} is no hidden key in {top}, such as {MigrationPlan.WithSlash(top)}_name");
+                ExitCode.BadArguments, $"Error:  --hidden {wrong} is no hidden key in {top}, such as {V2Paths.WithSlash(top)}_name");
         }
 
-        prefix = MigrationPlan.WithSlash(prefix);
+        prefix = V2Paths.WithSlash(prefix);
         var stateKey = call.Flags.Text("state-key") is { Length: > 0 } given ? given : MigrationPlan.DefaultStateKey(prefix);
         return new MigrationPlan(top, prefix, hidden, stateKey);
     }

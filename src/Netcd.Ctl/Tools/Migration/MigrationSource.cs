@@ -55,7 +55,7 @@ internal sealed class MigrationSource(NetcdClient client, MigrationPlan plan, Fu
             Add(node, isListing: true);
         }
 
-        foreach (var parent in plan.Roots.SelectMany(MigrationPlan.ParentsOf).Distinct())
+        foreach (var parent in plan.Roots.SelectMany(V2Paths.ParentsOf).Distinct())
         {
             try
             {
@@ -79,12 +79,12 @@ internal sealed class MigrationSource(NetcdClient client, MigrationPlan plan, Fu
         switch (change)
         {
             case KeyResync resync:
-                Remove(path => MigrationPlan.IsListedBy(root, path));
+                Remove(path => V2Paths.IsListedBy(root, path));
                 Add(resync.Node, isListing: false);
                 break;
-            case KeyChanged { Event.Node.Key: var key } when MigrationPlan.IsBelow(key, root) && !MigrationPlan.IsListedBy(root, key):
+            case KeyChanged { Event.Node.Key: var key } when V2Paths.IsBelow(key, root) && !V2Paths.IsListedBy(root, key):
                 // A watch shows a hidden key only when it reads the history, so it may miss the deletion.
-                if (SkippedKeys.Count < SkippedKeysMax && !plan.Roots.Any(other => MigrationPlan.IsListedBy(other, key)))
+                if (SkippedKeys.Count < SkippedKeysMax && !plan.Roots.Any(other => V2Paths.IsListedBy(other, key)))
                 {
                     SkippedKeys.Add(key);
                 }
@@ -100,7 +100,7 @@ internal sealed class MigrationSource(NetcdClient client, MigrationPlan plan, Fu
                 else
                 {
                     // Each root's own watch removes its keys: another watch may be ahead of this one.
-                    Remove(path => MigrationPlan.IsBelow(path, removed) && MigrationPlan.IsListedBy(root, path));
+                    Remove(path => V2Paths.IsBelow(path, removed) && V2Paths.IsListedBy(root, path));
                 }
 
                 break;
@@ -140,7 +140,7 @@ internal sealed class MigrationSource(NetcdClient client, MigrationPlan plan, Fu
     /// <summary>Returns the keys that have changed since the last call.</summary>
     public MigratedKey[] TakeChanges()
     {
-        MigratedKey[] changes = [.. _changed.Where(path => MigrationPlan.IsBelow(path, plan.Top)).Select(Find)];
+        MigratedKey[] changes = [.. _changed.Where(path => V2Paths.IsBelow(path, plan.Top)).Select(Find)];
         _changed.Clear();
         return changes;
     }
@@ -160,7 +160,7 @@ internal sealed class MigrationSource(NetcdClient client, MigrationPlan plan, Fu
     }
 
     private TimeSpan? ExpiryOf(string path) =>
-        MigrationPlan.ParentsOf(path).Prepend(path).Min(owner => _expiries.TryGetValue(owner, out var expiry) ? expiry : (TimeSpan?)null);
+        V2Paths.ParentsOf(path).Prepend(path).Min(owner => _expiries.TryGetValue(owner, out var expiry) ? expiry : (TimeSpan?)null);
 
     private void Add(KeyNode? top, bool isListing)
     {
@@ -198,7 +198,7 @@ internal sealed class MigrationSource(NetcdClient client, MigrationPlan plan, Fu
     }
 
     private void MarkChanged(string path) =>
-        _changed.UnionWith(_values.ContainsKey(path) ? [path] : _values.Keys.Where(key => MigrationPlan.IsBelow(key, path)));
+        _changed.UnionWith(_values.ContainsKey(path) ? [path] : _values.Keys.Where(key => V2Paths.IsBelow(key, path)));
 
     private void Remove(Func<string, bool> isRemoved)
     {

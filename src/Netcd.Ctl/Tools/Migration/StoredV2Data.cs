@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.Tools.Subtrees;
 using Netcd.Server.Backup;

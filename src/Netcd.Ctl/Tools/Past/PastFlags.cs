@@ -1,9 +1,8 @@
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
-using Netcd.Ctl.Tools.Undo;
-using Netcd.Ctl.Tools.Undo.Sources;
 using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Past;
@@ -27,10 +26,10 @@ internal static class PastFlags
     /// <summary>Chooses without asking a cluster. Only a continuous backup has old v2 keys, and Kubernetes has none.</summary>
     public static Invocation ChooseApi(Invocation call)
     {
-        var hasV2 = UndoSource.NamesBackup(call) && !Objects.AreGiven(call);
+        var hasV2 = PastSource.NamesBackup(call) && !Objects.AreGiven(call);
         call = call with { Api = call.Api ?? (hasV2 ? ApiChoice.OfVariable(call.Variables) : null) ?? EtcdApi.V3 };
         UndoFlags.RequireSourceOfApi(call);
-        return UndoFlags.IsV2(call) && !hasV2 ? throw ArchiveFlags.Error("--namespace cannot be combined with --api v2") : call;
+        return UndoFlags.IsV2(call) && !hasV2 ? throw CommandException.Usage("--namespace cannot be combined with --api v2") : call;
     }
 
     /// <summary>Runs a command on the source that the flags name, at a point in time.</summary>
@@ -40,8 +39,8 @@ internal static class PastFlags
     /// <param name="pointInTime">The end of the source if none is chosen.</param>
     /// <param name="run">The command.</param>
     public static Task<int> ReadAsync(
-        Invocation call, NetcdV3Client? cluster, byte[] prefix, PointInTime pointInTime, Func<UndoSource, Task<int>> run) =>
-        UndoSource.RunAsync(call, cluster, prefix, async source =>
+        Invocation call, NetcdV3Client? cluster, byte[] prefix, PointInTime pointInTime, Func<PastSource, Task<int>> run) =>
+        PastSource.RunAsync(call, cluster, prefix, async source =>
         {
             await source.OpenAsync(report: null);
             await source.MoveToAsync(pointInTime, clusterRevision: null);

@@ -1,13 +1,12 @@
 using Google.Protobuf;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.Ctl.Tools.Archive;
-using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.Tools.Subtrees;
 using Netcd.Ctl.Tools.Undo.Keys;
-using Netcd.Ctl.Tools.Undo.Sources;
-using Netcd.Ctl.V2.Keys;
 using Netcd.Server.Backup.Archive;
 using Netcd.Store.V2.Tree;
 
@@ -17,7 +16,7 @@ namespace Netcd.Ctl.Tools.Past;
 internal static class PastV2Keys
 {
     /// <summary>Reads a key or a directory as a listing of the cluster would have returned it, without hidden keys.</summary>
-    public static (UndoPoint Point, IReadOnlyList<SubtreeEntry> Entries) Read(ArchiveSession session, PointInTime pointInTime, string top)
+    public static (PastPoint Point, IReadOnlyList<SubtreeEntry> Entries) Read(ArchiveSession session, PointInTime pointInTime, string top)
     {
         var span = pointInTime.FindVouchedIn(session.Store, session.ReadHistory());
         using var replay = session.Replay(span, pointInTime, ArchiveSession.ScratchFolder);
@@ -38,7 +37,7 @@ internal static class PastV2Keys
             }
         }
 
-        return (UndoPoint.Of(replay.Point), [.. entries.OrderBy(static entry => entry.Path, StringComparer.Ordinal)]);
+        return (PastPoint.Of(replay.Point), [.. entries.OrderBy(static entry => entry.Path, StringComparer.Ordinal)]);
     }
 
     /// <summary>Returns the entries that have values, with their whole keys.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Files;

@@ -1,4 +1,5 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;

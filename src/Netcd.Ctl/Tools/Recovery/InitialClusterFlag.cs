@@ -1,4 +1,4 @@
-using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.GoText;
 using Netcd.Server.Backup;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.Ctl.Tools.Archive;
 using Netcd.Disk;
 using Netcd.Disk.Reading;

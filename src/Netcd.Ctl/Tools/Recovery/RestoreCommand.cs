@@ -1,5 +1,6 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.Ctl.Tools.Archive;
 using Netcd.Disk;
 using Netcd.Raft;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.GoText;
 using Netcd.Server.Backup;
 using Netcd.Server.Cluster;

@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Files;
 using Netcd.Mvcc.Persistence;

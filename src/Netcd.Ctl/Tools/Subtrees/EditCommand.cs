@@ -6,7 +6,6 @@ using Netcd.Client.Keys;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.V2.Keys;
 using Netcd.Platform;
 
 namespace Netcd.Ctl.Tools.Subtrees;

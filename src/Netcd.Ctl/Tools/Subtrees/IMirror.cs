@@ -1,6 +1,6 @@
 namespace Netcd.Ctl.Tools.Subtrees;
 
-/// <summary>The source and target of <c>copy</c>, in one API. A failed request throws <see cref="CommandLine.CommandException"/>.</summary>
+/// <summary>The source and target of <c>copy</c>, in one API. A failed request throws <see cref="Output.CommandException"/>.</summary>
 internal interface IMirror : IAsyncDisposable
 {
     /// <summary>The directory or prefix of the copy.</summary>

@@ -3,8 +3,6 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Output.Progress;
-using Netcd.Ctl.Tools.Recovery;
-using Netcd.Ctl.V2.Keys;
 using Netcd.SharedSource;
 
 namespace Netcd.Ctl.Tools.Subtrees;

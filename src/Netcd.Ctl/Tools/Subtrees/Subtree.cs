@@ -2,6 +2,7 @@ using Netcd.Client;
 using Netcd.Client.Keys;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Subtrees;
 

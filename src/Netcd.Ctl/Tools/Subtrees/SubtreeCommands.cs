@@ -1,6 +1,5 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
-using Netcd.Ctl.Tools.Past;
 
 namespace Netcd.Ctl.Tools.Subtrees;
 
@@ -12,19 +11,6 @@ internal static class SubtreeCommands
 
     public static IReadOnlyList<Command> All { get; } =
     [
-        new("export", "export a directory recursively to a file or standard output")
-        {
-            Arguments = "<key> [file]",
-            Description = HiddenKeysNote,
-            IsEtcdctlCommand = false,
-            Flags =
-            [
-                ApiChoice.Flag, new(FlagKind.Switch, "yaml, y", "write YAML and not JSON, as for a file whose name ends in .yaml"),
-                .. PastExport.Flags,
-            ],
-            Activity = "exporting",
-            Run = ExportCommand.RunAsync,
-        },
         new("import", "import the keys of an exported file into a directory")
         {
             Arguments = "<file> [key]",

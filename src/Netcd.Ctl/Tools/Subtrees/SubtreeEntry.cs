@@ -1,5 +1,4 @@
 using Netcd.Client.Keys;
-using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Subtrees;

@@ -1,6 +1,6 @@
 using System.Buffers.Text;
 using System.Globalization;
-using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Subtrees;
 

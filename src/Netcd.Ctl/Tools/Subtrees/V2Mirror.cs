@@ -5,8 +5,6 @@ using Netcd.Client.Watching;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Migration;
-using Netcd.Ctl.V2.Keys;
 
 namespace Netcd.Ctl.Tools.Subtrees;
 
@@ -100,7 +98,7 @@ internal sealed class V2Mirror(Invocation call, V2Session cluster, Subtree sourc
             }
 
             var entry = SubtreeEntry.Of(keyEvent.Node, source.Top);
-            if (!MigrationPlan.IsListedBy(source.Top, keyEvent.Node.Key))
+            if (!V2Paths.IsListedBy(source.Top, keyEvent.Node.Key))
             {
                 continue; // A watch shows a hidden key only when it reads the history, so it may miss the deletion.
             }

@@ -4,6 +4,7 @@ using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Tools.Diagnosis;
+using Netcd.Ctl.Tools.Findings;
 using Netcd.Server.Compatibility.Checking;
 
 namespace Netcd.Ctl.Tools.Trial;

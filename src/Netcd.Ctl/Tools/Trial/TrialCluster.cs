@@ -1,8 +1,8 @@
 using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
-using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Diagnosis;
 
 namespace Netcd.Ctl.Tools.Trial;

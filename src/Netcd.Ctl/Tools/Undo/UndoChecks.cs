@@ -1,8 +1,9 @@
 using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
-using Netcd.Ctl.Tools.Undo.Sources;
+using Netcd.Ctl.Tools.Past;
 using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Undo;
@@ -10,7 +11,7 @@ namespace Netcd.Ctl.Tools.Undo;
 /// <summary>What every undo checks before it writes: that the source is this cluster's, has the point in time, and fits.</summary>
 internal static class UndoChecks
 {
-    public static Task RequireOwnAsync(Invocation call, UndoSource source, NetcdV3Client client, byte[] prefix, UndoReport report) =>
+    public static Task RequireOwnAsync(Invocation call, PastSource source, NetcdV3Client client, byte[] prefix, UndoReport report) =>
         call.Flags.Switch("other-cluster") ? Task.CompletedTask : source.RequireOwnAsync(client, prefix, report);
 
     public static void RefuseOtherCluster(UndoReport report, ArchiveSpan span) => report.Refuse(

@@ -2,12 +2,12 @@ using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
+using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Ctl.Tools.Past;
 using Netcd.Ctl.Tools.Undo.Keys;
 using Netcd.Ctl.Tools.Undo.Kubernetes;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
-using Netcd.Ctl.Tools.Undo.Sources;
 using Netcd.Server.Backup.Archive;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Tree;
@@ -51,7 +51,7 @@ internal static class UndoCommand
     {
         var prefix = call.Argument(index: 0, "a key or a prefix is required") is { Length: > 0 } text
             ? ArgumentBytes.Encode(text)
-            : throw ArchiveFlags.Error("the prefix is empty. To put back all keys, use restore");
+            : throw CommandException.Usage("the prefix is empty. To put back all keys, use restore");
         var (pointInTime, space) = (ArchiveFlags.PointInTimeOf(call), NamespaceFlags.NamespaceOf(call));
         RequireFittingFlags(call, pointInTime, UndoFlags.IsV2(call), hasNamespace: space is not null);
         call = await UndoFlags.ChooseApiAsync(call, CommandSubject.KeysOrUsers);
@@ -76,23 +76,23 @@ internal static class UndoCommand
         var isExact = call.Flags.Switch("exact");
         if (hasNamespace && (isV2 || isExact))
         {
-            throw ArchiveFlags.Error("--namespace cannot be combined with --exact or --api v2");
+            throw CommandException.Usage("--namespace cannot be combined with --exact or --api v2");
         }
 
         if (!hasNamespace && call.Flags.IsGiven("only"))
         {
-            throw ArchiveFlags.Error("--only needs --namespace");
+            throw CommandException.Usage("--only needs --namespace");
         }
 
         if (isV2 && call.Flags.Switch("allow-conflicts"))
         {
-            throw ArchiveFlags.Error("--allow-conflicts cannot be combined with --api v2");
+            throw CommandException.Usage("--allow-conflicts cannot be combined with --api v2");
         }
 
         UndoFlags.RequireSourceOfApi(call);
         if (!hasNamespace && pointInTime == new PointInTime() && !call.Flags.IsGiven("snapshot") && ArchiveFlags.KeptOf(call) is null)
         {
-            throw ArchiveFlags.Error(
+            throw CommandException.Usage(
                 "give the point in time with --at, --revision or --v2-index; \"netcdctl archive changes\" helps to find it");
         }
     }
@@ -103,14 +103,14 @@ internal static class UndoCommand
         using var client = V3Clients.Open(options);
         if (space is not { } key)
         {
-            return await UndoSource.RunAsync(
+            return await PastSource.RunAsync(
                 call, client, prefix, source => new V3UndoCommand(call, client, source, prefix).RunAsync(pointInTime, options));
         }
 
         var registry = new Registry(client, RegistryKeys.Of(prefix));
         var only = await NamespaceFlags.ResolveOnlyAsync(
             call, registry.Keys, key, () => registry.ListAsync(ObjectKey.Definitions, space: "").ToListAsync().AsTask());
-        return await UndoSource.RunAsync(
+        return await PastSource.RunAsync(
             call, client, ArgumentBytes.Encode(registry.Prefix),
             source => new NamespaceUndo(call, UndoContext.Of(call, registry, source), key, only).RunAsync(pointInTime, options));
     }
@@ -133,7 +133,7 @@ internal static class UndoCommand
 
         if (call.Flags.Switch("exact") && (wanted is { Value: null } || undo.IsDirectory))
         {
-            throw ArchiveFlags.Error($"--exact takes one key, and {undo.TopKey} is a directory. To put back all of it, leave out --exact");
+            throw CommandException.Usage($"--exact takes one key, and {undo.TopKey} is a directory. To put back all of it, leave out --exact");
         }
 
         var latest = ReadLatestV2(session, prefix, report);
@@ -142,10 +142,10 @@ internal static class UndoCommand
         await UndoAsync();
         if (wanted is null && !undo.ExistedAtStart)
         {
-            report.NoteNeverExisted("the backup", undo.TopKey, UndoPoint.Of(point));
+            report.NoteNeverExisted("the backup", undo.TopKey, PastPoint.Of(point));
         }
 
-        return report.Finish(UndoPoint.Of(point), lastStep: null);
+        return report.Finish(PastPoint.Of(point), lastStep: null);
 
         Task UndoAsync() => undo.RunAsync(wanted, latest, pointInTime.Time ?? point.Time);
     }

@@ -1,8 +1,7 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.Ctl.Tools.Past;
-using Netcd.Ctl.Tools.Recovery;
-using Netcd.Ctl.Tools.Undo.Sources;
 
 namespace Netcd.Ctl.Tools.Undo;
 
@@ -107,13 +106,13 @@ internal sealed class UndoReport(Invocation call)
         }
     }
 
-    public void NoteNeverExisted(string source, string key, UndoPoint point) => Note(
+    public void NoteNeverExisted(string source, string key, PastPoint point) => Note(
         $"Note: {SingleLine.Escape(key)} is neither in {source} at {point}, nor in the cluster now. Check the name, --api and the point "
             + "in time.");
 
     /// <param name="point">The point in time.</param>
     /// <param name="lastStep">Ends the output; null for none.</param>
-    public int Finish(UndoPoint point, string? lastStep)
+    public int Finish(PastPoint point, string? lastStep)
     {
         var keys = Pluralizer.Keys(Changes);
         if (!call.WantsJson)

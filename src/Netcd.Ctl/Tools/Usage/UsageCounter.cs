@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Usage;
 

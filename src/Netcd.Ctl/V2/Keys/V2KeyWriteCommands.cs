@@ -1,6 +1,8 @@
 using Netcd.Client.Keys;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 
 namespace Netcd.Ctl.V2.Keys;
 

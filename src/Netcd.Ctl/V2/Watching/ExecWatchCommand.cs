@@ -5,7 +5,8 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Netcd.Client.Keys;
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.V2.Keys;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
 using Netcd.Platform;
 
 namespace Netcd.Ctl.V2.Watching;

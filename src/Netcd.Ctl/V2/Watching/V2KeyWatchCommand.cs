@@ -1,6 +1,7 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.V2.Keys;
+using Netcd.Ctl.Printing;
 
 namespace Netcd.Ctl.V2.Watching;
 

@@ -4,6 +4,7 @@ using Netcd.Client.Keys;
 using Netcd.Client.Watching;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.V2.Watching;
 

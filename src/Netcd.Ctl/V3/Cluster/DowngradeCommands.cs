@@ -1,7 +1,7 @@
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
-using Netcd.Ctl.V3.Printing;
+using Netcd.Ctl.Printing;
 using DowngradeAction = Netcd.Client.V3.Messages.DowngradeRequest.Types.DowngradeAction;
 
 namespace Netcd.Ctl.V3.Cluster;

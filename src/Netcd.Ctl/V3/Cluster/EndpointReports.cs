@@ -1,5 +1,5 @@
 using Netcd.Client.V3.Messages;
-using Netcd.Ctl.V3.Printing;
+using Netcd.Ctl.Printing;
 
 namespace Netcd.Ctl.V3.Cluster;
 

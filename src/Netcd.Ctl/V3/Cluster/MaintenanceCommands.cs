@@ -2,8 +2,9 @@ using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.Ctl.Tools.Recovery;
-using Netcd.Ctl.V3.Printing;
 using Netcd.GoText;
 
 namespace Netcd.Ctl.V3.Cluster;

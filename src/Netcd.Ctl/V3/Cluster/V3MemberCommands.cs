@@ -3,8 +3,8 @@ using Google.Protobuf.Collections;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Printing;
 using Netcd.Ctl.V3.Keys;
-using Netcd.Ctl.V3.Printing;
 using Netcd.GoText;
 
 namespace Netcd.Ctl.V3.Cluster;

@@ -1,4 +1,4 @@
-using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.V3.Keys;
 

@@ -3,6 +3,8 @@ using Google.Protobuf;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 
 namespace Netcd.Ctl.V3.Keys;
 

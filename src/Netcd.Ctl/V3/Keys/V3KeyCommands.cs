@@ -4,8 +4,10 @@ using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.Ctl.Tools.Past;
-using Netcd.Ctl.V3.Printing;
+using Netcd.Ctl.Tools.Reading;
 
 namespace Netcd.Ctl.V3.Keys;
 
@@ -169,15 +171,6 @@ internal static class V3KeyCommands
         };
     }
 
-    /// <summary>Describes the result of <c>get</c>.</summary>
-    public static V3Report ReportOf(Invocation call, RangeRequest request, RangeResponse response)
-    {
-        var (format, valuesOnly) = (call.Global.Text("write-out"), call.Flags.Switch("print-value-only"));
-        V3Exit.Require(!request.CountOnly || format == "fields", "--count-only is only for `--write-out=fields`");
-        V3Exit.Require(!valuesOnly || format == "simple", "print-value-only is only for `--write-out=simple`");
-        return KeyResults.Of(response, valuesOnly);
-    }
-
     /// <summary>Reads <see cref="ConsistencyFlag"/>.</summary>
     public static bool IsSerializable(ParsedFlags flags) => flags.Text("consistency") switch
     {
@@ -243,7 +236,7 @@ internal static class V3KeyCommands
         var request = RangeRequestOf(call.Flags);
         return PastGet.Flags.AreGiven(call)
             ? PastGet.RunAsync(call, request)
-            : V3Session.RunAsync(call, waitsForever: false, ReadAsync, response => ReportOf(call, request, response));
+            : V3Session.RunAsync(call, waitsForever: false, ReadAsync, response => KeyResults.Of(call, request, response));
 
         Task<RangeResponse> ReadAsync(NetcdV3Client client) => call.Flags.Switch("stream")
             ? client.Keys.RangeByStreamAsync(request, CancellationToken.None)

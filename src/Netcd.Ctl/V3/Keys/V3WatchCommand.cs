@@ -4,6 +4,8 @@ using Netcd.Client.V3.Messages;
 using Netcd.Client.V3.Watching;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.GoText;
 
 namespace Netcd.Ctl.V3.Keys;

@@ -3,6 +3,8 @@ using Netcd.Client.V3.Concurrency;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.Ctl.V3.Keys;
 
 namespace Netcd.Ctl.V3.Leases;

@@ -3,7 +3,8 @@ using Netcd.Client.V3.Leases;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
-using Netcd.Ctl.V3.Printing;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 
 namespace Netcd.Ctl.V3.Leases;
 

@@ -1,7 +1,8 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.V3.Cluster;
-using Netcd.Ctl.V3.Printing;
 using Netcd.Server.Lifecycle;
 
 namespace Netcd.Ctl.V3.Offline;

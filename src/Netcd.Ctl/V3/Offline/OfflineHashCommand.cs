@@ -1,6 +1,7 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.Ctl.Tools.Recovery;
-using Netcd.Ctl.V3.Printing;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Persistence;
 using Netcd.Server.Backup;

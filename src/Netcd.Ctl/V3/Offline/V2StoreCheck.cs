@@ -1,4 +1,5 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Server.Backup;
 using Netcd.Store.V2;

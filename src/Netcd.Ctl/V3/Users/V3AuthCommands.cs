@@ -2,7 +2,7 @@ using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
-using Netcd.Ctl.V3.Printing;
+using Netcd.Ctl.Printing;
 
 namespace Netcd.Ctl.V3.Users;
 

@@ -3,8 +3,9 @@ using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.Ctl.V3.Keys;
-using Netcd.Ctl.V3.Printing;
 
 namespace Netcd.Ctl.V3.Users;
 

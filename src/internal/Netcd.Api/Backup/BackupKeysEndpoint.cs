@@ -8,6 +8,7 @@ using Netcd.Http;
 using Netcd.Http.Forms;
 using Netcd.Server;
 using Netcd.Server.Backup;
+using Netcd.Server.Backup.Reading;
 
 namespace Netcd.Api.Backup;
 

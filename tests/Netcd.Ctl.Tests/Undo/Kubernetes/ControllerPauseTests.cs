@@ -1,6 +1,6 @@
 using System.Globalization;
+using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Ctl.Tools.Undo.Kubernetes;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Undo.Kubernetes;

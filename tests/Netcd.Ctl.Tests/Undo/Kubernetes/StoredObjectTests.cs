@@ -1,6 +1,6 @@
 using Google.Protobuf;
+using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Ctl.Tools.Undo.Kubernetes;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 
 namespace Netcd.Ctl.Tests.Undo.Kubernetes;
 

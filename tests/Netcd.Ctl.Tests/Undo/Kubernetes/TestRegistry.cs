@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Tests.Differential;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.TestKit.Processes;
 
 using TestMember = Netcd.Ctl.Tests.BothApisFixture.TestMember;

@@ -1,5 +1,5 @@
 using Netcd.Ctl.Tests.Past;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Kubernetes;
 
 namespace Netcd.Ctl.Tests.Undo.Kubernetes;
 

@@ -1,7 +1,7 @@
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Ctl.Tools.Undo.Kubernetes;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
 
 namespace Netcd.Ctl.Tests.Undo.Kubernetes;
 

@@ -1,6 +1,6 @@
 using Netcd.Client.V3;
 using Netcd.Ctl.Tools.Batches;
-using Netcd.Ctl.Tools.Undo.Sources;
+using Netcd.Ctl.Tools.Past;
 
 namespace Netcd.Ctl.Tools.Undo.Keys;
 
@@ -8,7 +8,7 @@ namespace Netcd.Ctl.Tools.Undo.Keys;
 /// <param name="client">The cluster.</param>
 /// <param name="source">It is at the point in time.</param>
 /// <param name="renewer">Grants the new leases.</param>
-internal sealed class UndoLeases(NetcdV3Client client, UndoSource source, LeaseRenewer renewer)
+internal sealed class UndoLeases(NetcdV3Client client, PastSource source, LeaseRenewer renewer)
 {
     private readonly Dictionary<long, long> _chosen = [];
     private readonly Dictionary<long, long> _grantedTtls = [];

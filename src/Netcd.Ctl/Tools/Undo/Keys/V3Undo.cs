@@ -2,11 +2,10 @@ using Google.Protobuf;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
-using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.Tools.Batches;
-using Netcd.Ctl.Tools.Undo.Sources;
+using Netcd.Ctl.Tools.Past;
 
 namespace Netcd.Ctl.Tools.Undo.Keys;
 
@@ -56,7 +55,7 @@ internal sealed class V3Undo(NetcdV3Client client, byte[] prefix, bool isExact, 
     /// <param name="source">Where the old keys come from.</param>
     /// <param name="archived">The old keys.</param>
     /// <param name="archivedCount">Their number, for the progress; null if it is unknown.</param>
-    public async Task RunAsync(UndoSource source, IEnumerable<KeyValue> archived, long? archivedCount)
+    public async Task RunAsync(PastSource source, IEnumerable<KeyValue> archived, long? archivedCount)
     {
         // A key that both sides have counts twice, since nobody knows beforehand how many those are.
         using var step = Progress.Begin(

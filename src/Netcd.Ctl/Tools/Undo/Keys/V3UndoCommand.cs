@@ -4,15 +4,15 @@ using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Kubernetes;
+using Netcd.Ctl.Tools.Past;
 using Netcd.Ctl.Tools.Undo.Kubernetes;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
-using Netcd.Ctl.Tools.Undo.Sources;
 using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Undo.Keys;
 
 /// <summary>The undo of a v3 prefix or key. It reads all of the source, and makes every check, before the first write.</summary>
-internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, UndoSource source, byte[] prefix)
+internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastSource source, byte[] prefix)
 {
     private readonly UndoReport _report = new(call);
     private readonly bool _isExact = call.Flags.Switch("exact");

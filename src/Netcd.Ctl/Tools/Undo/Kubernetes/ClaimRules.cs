@@ -1,4 +1,4 @@
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Kubernetes;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
@@ -11,12 +11,6 @@ internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived
         archived.Related.Where(static one => one.Key.Resource == ObjectKey.Volumes).ToDictionary(static one => one.Key);
 
     private readonly List<ObjectKey> _lostVolumes = [];
-
-    /// <summary>Returns null for an object that is no bound claim.</summary>
-    public static ObjectKey? VolumeOf(StoredObject claim) =>
-        claim.Key.Resource == ObjectKey.Claims && claim.Spec?["volumeName"]?.Text is { Length: > 0 } name
-            ? new ObjectKey(ObjectKey.Volumes, "", name)
-            : null;
 
     public static bool IsRetained(StoredObject? volume) => PolicyOf(volume) == "Retain";
 
@@ -34,7 +28,7 @@ internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived
         var replaced = new List<PlannedObject>();
         foreach (var claim in objects.Where(static one => one is { IsSelected: true, State: UndoState.Create or UndoState.Exists }))
         {
-            if (VolumeOf(claim.Wanted) is not { } key)
+            if (claim.Wanted.Volume is not { } key)
             {
                 continue;
             }
@@ -44,7 +38,7 @@ internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived
             {
                 CheckVolume(claim, key, volume);
             }
-            else if (VolumeOf(present) != key && HasDataOf(claim, key, volume))
+            else if (present.Volume != key && HasDataOf(claim, key, volume))
             {
                 claim.Set(UndoState.Failed, $"a new claim has this name, but the data is on the volume {key.Name}");
                 replaced.Add(claim);
@@ -136,7 +130,7 @@ internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived
             "To run on the old volumes, stop whatever else creates or uses the new claims, such as a GitOps tool or a deployment. "
                 + "Then delete the new claims; their volumes are kept:",
             [
-                .. claims.SelectMany(static claim => new[] { claim.Present, claim.Wanted }).OfType<StoredObject>().Select(VolumeOf)
+                .. claims.SelectMany(static claim => new[] { claim.Present, claim.Wanted }).OfType<StoredObject>().Select(static one => one.Volume)
                     .OfType<ObjectKey>().Select(static volume => UndoSteps.Retain(volume.Name)),
                 .. users.Select(user => UndoSteps.Kubectl([.. delete, "--cascade=orphan", user.Set.KindAndName])),
                 UndoSteps.Kubectl(

@@ -1,14 +1,12 @@
-using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Archive;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
-using Netcd.Ctl.Tools.Undo.Sources;
+using Netcd.Ctl.Tools.Kubernetes;
+using Netcd.Ctl.Tools.Past;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
 /// <summary>Finds the point in time just before the last deletion of a namespace, or of some of its objects.</summary>
 /// <remarks>A snapshot may have been saved before the deletion. Its end is then that point.</remarks>
-internal sealed class DeletionSearch(UndoSource source, Registry registry, ObjectKey space)
+internal sealed class DeletionSearch(PastSource source, Registry registry, ObjectKey space)
 {
     private readonly Dictionary<ObjectKey, Deletion> _found = [];
 
@@ -19,7 +17,7 @@ internal sealed class DeletionSearch(UndoSource source, Registry registry, Objec
     public bool IsAtEnd { get; private set; }
 
     /// <exception cref="CommandException">The source has no such point.</exception>
-    public async Task<UndoPoint> RunAsync(IReadOnlyList<ObjectKey> targets)
+    public async Task<PastPoint> RunAsync(IReadOnlyList<ObjectKey> targets)
     {
         var createdAt = await registry.GetAsync(targets).Where(static one => !one.IsTerminating)
             .ToDictionaryAsync(static one => one.Key, static one => one.Pair.CreateRevision);
@@ -60,7 +58,7 @@ internal sealed class DeletionSearch(UndoSource source, Registry registry, Objec
             var isDeletedLater = last is not null && last.Pair.CreateRevision != createdAt.GetValueOrDefault(key);
             if (isDeletedLater && source.IsCurrent)
             {
-                throw ArchiveFlags.Error(
+                throw CommandException.Usage(
                     $"{source.Name} has {Describe(key)} until {source.Point}, but not its deletion. If that was just now, repeat the "
                         + $"command. To take it as it was then, give --revision {source.Point.Revision}");
             }
@@ -78,19 +76,19 @@ internal sealed class DeletionSearch(UndoSource source, Registry registry, Objec
     }
 
     /// <summary>What an object owns may have gone before it, if the whole namespace was deleted.</summary>
-    private UndoPoint StartOf(Deletion deletion) => (History.NamespaceDeletionAt(deletion.Before) ?? deletion).Before;
+    private PastPoint StartOf(Deletion deletion) => (History.NamespaceDeletionAt(deletion.Before) ?? deletion).Before;
 
-    private UndoPoint ChoosePoint()
+    private PastPoint ChoosePoint()
     {
         var point = _found.Values.Select(StartOf).OrderBy(static start => start.Revision).First();
         return _found.Values.FirstOrDefault(one => StartOf(one).Revision > point.Revision && one.ModRevision > point.Revision) is { } later
-            ? throw ArchiveFlags.Error(
+            ? throw CommandException.Usage(
                 $"{Describe(later.Key)} was changed after the first of these objects was deleted, so no point in time has the last "
                     + $"version of all. Give it a command of its own, or give --revision {point.Revision}")
             : point;
     }
 
-    private CommandException NotFound(ObjectKey key, bool exists) => ArchiveFlags.Error((exists, key.Namespace) switch
+    private CommandException NotFound(ObjectKey key, bool exists) => CommandException.Usage((exists, key.Namespace) switch
     {
         (true, "") => $"namespace {space.Name} exists, and {source.Name} has no deletion of it. To put back objects that were deleted "
             + "from it, name them with --only, or give a point in time before that with --at or --revision; "

@@ -1,8 +1,7 @@
 using Netcd.Client.V3.Messages;
-using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
-using Netcd.Ctl.Tools.Undo.Sources;
+using Netcd.Ctl.Tools.Kubernetes;
+using Netcd.Ctl.Tools.Past;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
@@ -148,7 +147,7 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
         var version = wanted;
         while (version is { IsTerminating: true } && version.Pair.ModRevision > source.Oldest.Revision)
         {
-            await source.MoveToAsync(UndoPoint.Of(version.Pair.ModRevision - 1));
+            await source.MoveToAsync(PastPoint.Of(version.Pair.ModRevision - 1));
             version = (await keys.ReadAsync(source, keys.Select([wanted.Key]))).FirstOrDefault();
         }
 

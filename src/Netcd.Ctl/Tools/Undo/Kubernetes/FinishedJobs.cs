@@ -10,7 +10,7 @@ internal static class FinishedJobs
     {
         var open = objects
             .Where(static one => one is { State: UndoState.Create, Key.Resource: "jobs" or "pods", Wanted.IsReadable: true }
-                && !ResourceRules.HasFinished(one.Wanted))
+                && !one.Wanted.HasFinished)
             .ToDictionary(static one => one.Key);
         if (open.Count == 0)
         {
@@ -25,7 +25,7 @@ internal static class FinishedJobs
                 // The kubelet ends a terminating pod as succeeded or failed.
                 var later = context.Registry.Keys.Decode(change.Pair);
                 var isDeleted = change.IsDeletion || later.IsTerminating;
-                if ((isDeleted || ResourceRules.HasFinished(later)) && open.Remove(later.Key, out var planned) && !isDeleted)
+                if ((isDeleted || later.HasFinished) && open.Remove(later.Key, out var planned) && !isDeleted)
                 {
                     finished.Add(planned);
                 }

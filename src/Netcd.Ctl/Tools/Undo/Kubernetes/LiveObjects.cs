@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Kubernetes.Schema;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;

@@ -1,4 +1,4 @@
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Kubernetes;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 

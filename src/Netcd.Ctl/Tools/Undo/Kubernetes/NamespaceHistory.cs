@@ -1,5 +1,5 @@
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
-using Netcd.Ctl.Tools.Undo.Sources;
+using Netcd.Ctl.Tools.Kubernetes;
+using Netcd.Ctl.Tools.Past;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
@@ -9,11 +9,11 @@ namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 /// <param name="ModRevision">Its last change before that.</param>
 /// <param name="Before">The last point in time at which it was whole.</param>
 /// <param name="IsRoutine">Whether controllers delete such an object in the normal course.</param>
-internal sealed record Deletion(ObjectKey Key, string Uid, long ModRevision, UndoPoint Before, bool IsRoutine)
+internal sealed record Deletion(ObjectKey Key, string Uid, long ModRevision, PastPoint Before, bool IsRoutine)
 {
-    public static Deletion Of(StoredObject last, UndoPoint before) => new(
+    public static Deletion Of(StoredObject last, PastPoint before) => new(
         last.Key, last.Uid, last.Pair.ModRevision, before,
-        IsRoutine: last.Controller is not null || last.Pair.Lease != 0 || ResourceRules.HasFinished(last));
+        IsRoutine: last.Controller is not null || last.Pair.Lease != 0 || last.HasFinished);
 }
 
 /// <summary>The creations and deletions in a namespace, and of what may own its objects. It keeps no value.</summary>
@@ -72,10 +72,10 @@ internal sealed class NamespaceHistory(Registry registry, ObjectKey space)
     public IEnumerable<Deletion> DeletionsOf(ObjectKey key) =>
         _deletions.GetValueOrDefault(key, []).OrderByDescending(static deletion => deletion.Before.Revision);
 
-    public bool WasCreatedAfter(ObjectKey key, UndoPoint point) => _createdAt.GetValueOrDefault(key) > point.Revision;
+    public bool WasCreatedAfter(ObjectKey key, PastPoint point) => _createdAt.GetValueOrDefault(key) > point.Revision;
 
     /// <summary>Returns the deletion of the namespace that was under way at a point in time; null if it was active.</summary>
-    public Deletion? NamespaceDeletionAt(UndoPoint point) =>
+    public Deletion? NamespaceDeletionAt(PastPoint point) =>
         DeletionsOf(space).FirstOrDefault(deletion => deletion.Before.Revision < point.Revision) is { } last
         && !_activeAt.Exists(revision => revision > last.Before.Revision && revision <= point.Revision)
             ? last
@@ -85,7 +85,7 @@ internal sealed class NamespaceHistory(Registry registry, ObjectKey space)
     public List<Deletion> DeletedBefore(ArchivedNamespace archived)
     {
         var whole = archived.Objects.Where(static one => !one.IsTerminating).Select(static one => one.Key).ToHashSet();
-        var selecting = archived.Objects.Where(ResourceRules.Selects).Select(static one => one.Key.Name).Concat(_selectingServices)
+        var selecting = archived.Objects.Where(static one => one.HasSelector).Select(static one => one.Key.Name).Concat(_selectingServices)
             .ToHashSet();
         return
         [
@@ -104,13 +104,13 @@ internal sealed class NamespaceHistory(Registry registry, ObjectKey space)
             ? key.Name[..key.Name.LastIndexOf('.')]
             : null;
 
-    private void AddDeletion(StoredObject last, UndoPoint before)
+    private void AddDeletion(StoredObject last, PastPoint before)
     {
         var update = _releaseUpdates.GetValueOrDefault(ReleaseOf(last.Key) ?? "");
         var isUninstall = update?.Key == last.Key && update.Before.Revision < before.Revision;
         _deletions.TryAdd(last.Key, []);
         _deletions[last.Key].Add(isUninstall ? update! : Deletion.Of(last, before)); // Only an update has a key.
-        if (ResourceRules.Selects(last))
+        if (last.HasSelector)
         {
             _selectingServices.Add(last.Key.Name);
         }

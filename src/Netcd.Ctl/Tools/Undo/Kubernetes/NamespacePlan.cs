@@ -1,7 +1,5 @@
-using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Archive;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Kubernetes;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
@@ -96,7 +94,7 @@ internal sealed class NamespacePlan(
 
         if (only.Except(_objects.Select(static one => one.Key)).ToList() is [var unknown, ..])
         {
-            throw ArchiveFlags.Error(
+            throw CommandException.Usage(
                 $"{context.Source.Name} has no {SingleLine.Escape(unknown.KindAndName)} in namespace {archived.Key.Name} at "
                     + $"{archived.Point}. Check the kind and the name against "
                     + $"\"netcdctl archive changes --namespace {archived.Key.Name}\"");

@@ -1,7 +1,7 @@
 using Netcd.Client;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;

@@ -1,8 +1,9 @@
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.Tools.Batches;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Kubernetes;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 

@@ -1,4 +1,4 @@
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Kubernetes;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
@@ -10,7 +10,7 @@ internal static class PendingDeletions
     {
         var claims = await context.Registry.ListAsync(ObjectKey.Claims, space.Name).ToListAsync();
         var safe = claims.Where(claim => isNamespaceActive && !claim.IsTerminating).Select(static claim => claim.Key).ToHashSet();
-        var ofUnsafe = claims.Where(claim => !safe.Contains(claim.Key)).Select(ClaimRules.VolumeOf).ToHashSet(); // For an encrypted one.
+        var ofUnsafe = claims.Where(claim => !safe.Contains(claim.Key)).Select(static one => one.Volume).ToHashSet(); // For an encrypted one.
         var commands = await context.Registry.ListAsync(ObjectKey.Volumes, space: "")
             .Where(volume => !ClaimRules.IsRetained(volume) && (ofUnsafe.Contains(volume.Key)
                 || (ClaimRules.HolderOf(volume) is { } holder && holder.Namespace == space.Name && !safe.Contains(holder))))
@@ -49,7 +49,7 @@ internal static class PendingDeletions
         }
 
         foreach (var workload in objects.Where(
-            static one => one is { State: UndoState.Create, Key.IsWorkload: true } && !ResourceRules.HasFinished(one.Wanted)))
+            static one => one is { State: UndoState.Create, Key.IsWorkload: true } && !one.Wanted.HasFinished))
         {
             workload.Conflict($"it could finish the pending deletion of {first.KindAndName}", context.AllowsConflicts);
         }

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Numerics;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Kubernetes;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 

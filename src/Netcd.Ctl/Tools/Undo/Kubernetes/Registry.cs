@@ -2,9 +2,9 @@ using Google.Protobuf;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
-using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
-using Netcd.Ctl.Tools.Undo.Sources;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Kubernetes;
+using Netcd.Ctl.Tools.Past;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
@@ -24,7 +24,7 @@ internal sealed class Registry(NetcdV3Client client, RegistryKeys keys)
 
     /// <summary>Returns the API server that a key or prefix lies below; null if there is none that the user may see.</summary>
     /// <remarks>It looks in the cluster, and then in the source, because the mistake may have deleted the marker too.</remarks>
-    public static async Task<Registry?> FindAsync(NetcdV3Client client, UndoSource source, string key)
+    public static async Task<Registry?> FindAsync(NetcdV3Client client, PastSource source, string key)
     {
         key = $"{key}/".StartsWith(RegistryKeys.OpenShiftPrefix, StringComparison.Ordinal) ? RegistryKeys.PrefixOnOpenShift : key;
         ByteString[] markers =
@@ -33,7 +33,7 @@ internal sealed class Registry(NetcdV3Client client, RegistryKeys keys)
                where key[end] == '/'
                select ByteString.CopyFrom(ArgumentBytes.Encode(key[..(end + 1)] + Marker)),
         ];
-        var found = await UndoSource.FindFirstAsync(
+        var found = await PastSource.FindFirstAsync(
                 markers, async marker => (await client.Keys.RangeAsync(new() { Key = marker, CountOnly = true })).Count > 0)
             ?? await source.FindFirstAsync(markers);
         return found is null ? null : OfMarker(client, found);

@@ -1,4 +1,4 @@
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Kubernetes;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
@@ -13,7 +13,7 @@ internal sealed class ResourceRules(UndoContext context, ArchivedNamespace archi
     private static readonly string[] SandboxStatus = ["podIP", "podIPs", "conditions", "containerStatuses", "initContainerStatuses"];
 
     private readonly Dictionary<ObjectKey, string[]?> _versions = [];
-    private readonly HashSet<string> _selectingServices = [.. archived.Objects.Where(Selects).Select(static service => service.Key.Name)];
+    private readonly HashSet<string> _selectingServices = [.. archived.Objects.Where(static one => one.HasSelector).Select(static service => service.Key.Name)];
 
     public async Task ApplyAsync(PlannedObject planned)
     {
@@ -36,10 +36,10 @@ internal sealed class ResourceRules(UndoContext context, ArchivedNamespace archi
             case "pods" or ObjectKey.Claims or "jobs" or ObjectKey.Services when !wanted.IsReadable:
                 planned.Conflict($"it is {wanted.Problem}, so what it would run or claim cannot be checked", context.AllowsConflicts);
                 break;
-            case "pods" when !HasFinished(wanted):
+            case "pods" when !wanted.HasFinished:
                 await CheckPodAsync(planned);
                 break;
-            case "jobs" when !HasFinished(wanted) && !IsSet(wanted, "suspend"):
+            case "jobs" when !wanted.HasFinished && !IsSet(wanted, "suspend"):
                 planned.Warn("it had not finished, and will run again");
                 break;
             case "cronjobs" when !IsSet(wanted, "suspend"):
@@ -57,21 +57,8 @@ internal sealed class ResourceRules(UndoContext context, ArchivedNamespace archi
 
     /// <summary>Whether the controller that cleans up finished jobs may delete it at once.</summary>
     public static bool MayHaveExpired(StoredObject wanted) =>
-        wanted.Key.Resource == "jobs" && HasFinished(wanted)
+        wanted.Key.Resource == "jobs" && wanted.HasFinished
         && (wanted.Spec?["ttlSecondsAfterFinished"] is not null || wanted.Owners.Any(static owner => owner.Kind == "CronJob"));
-
-    /// <summary>Whether it is a job or a pod that will not run again.</summary>
-    public static bool HasFinished(StoredObject one) => one.Key.Resource switch
-    {
-        "pods" => one.Status?["phase"]?.Text is "Succeeded" or "Failed",
-        "jobs" => one.Status?.Items("conditions").Any(
-            static found => found["type"]?.Text is "Complete" or "Failed" or "SuccessCriteriaMet" or "FailureTarget"
-                && found["status"]?.Text == "True") == true,
-        _ => false,
-    };
-
-    /// <summary>Whether it is a service whose endpoints a controller makes.</summary>
-    public static bool Selects(StoredObject one) => one.Key.Resource == ObjectKey.Services && one.Spec?["selector"] is not null;
 
     /// <summary>Returns the revision that the pods below the partition of a stateful set run; null if it has none.</summary>
     public static string? PartitionRevisionOf(StoredObject one) => one.Key.Resource == ObjectKey.StatefulSets

@@ -1,6 +1,6 @@
 using System.Numerics;
-using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Kubernetes.Nodes;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;

@@ -1,5 +1,5 @@
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Tools.Undo.Sources;
+using Netcd.Ctl.Tools.Past;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
@@ -8,8 +8,8 @@ namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 /// <param name="Source">Where the objects come from.</param>
 /// <param name="Steps">Gets what the operator should do.</param>
 /// <param name="AllowsConflicts">Whether a check only warns.</param>
-internal sealed record UndoContext(Registry Registry, UndoSource Source, UndoSteps Steps, bool AllowsConflicts)
+internal sealed record UndoContext(Registry Registry, PastSource Source, UndoSteps Steps, bool AllowsConflicts)
 {
-    public static UndoContext Of(Invocation call, Registry registry, UndoSource source) =>
+    public static UndoContext Of(Invocation call, Registry registry, PastSource source) =>
         new(registry, source, new UndoSteps(call, registry.Keys), call.Flags.Switch("allow-conflicts"));
 }

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Undo.Kubernetes.Objects;
+using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Server.Repair;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;

@@ -1,0 +1,13 @@
+namespace Netcd.Ctl.Output;
+
+/// <summary>Terminates the command with a message and an exit code.</summary>
+internal sealed class CommandException(int exitCode, string message) : Exception(message)
+{
+    public int ExitCode => exitCode;
+
+    /// <summary>Whether a retry may succeed: the request was not rejected, but no member responded.</summary>
+    public bool IsTransient { get; init; }
+
+    /// <summary>The arguments cannot be followed. The reason has no full stop.</summary>
+    public static CommandException Usage(string reason) => new(Output.ExitCode.BadArguments, $"Error:  {reason}.");
+}

@@ -1,0 +1,35 @@
+namespace Netcd.Ctl.Tools.Findings;
+
+/// <summary>The alerts whose causes <c>doctor</c> finds too. Each name is a heading of <c>docs/runbooks.md</c>.</summary>
+internal enum Alert
+{
+    NetcdMemberDown,
+    NetcdNoLeader,
+    NetcdRefusesWrites,
+    NetcdDiskAlmostFull,
+    NetcdSlowDisk,
+    NetcdSlowDiskHandover,
+    NetcdDiskStalled,
+    NetcdSlowCommits,
+    NetcdFilesDamaged,
+    NetcdFilesRepaired,
+    NetcdKeysDiffer,
+    NetcdAlarmRaised,
+    NetcdQuotaAlmostUsed,
+    NetcdV3MemoryAlmostUsed,
+    NetcdV2MemoryAlmostUsed,
+    NetcdPrefixAlmostFull,
+    NetcdLimitsFileInvalid,
+    NetcdBackupBehind,
+    NetcdBackupWithoutWriter,
+    NetcdBackupUnreachable,
+    NetcdBackupApart,
+    NetcdBackupSnapshotFailed,
+    NetcdBackupUnverified,
+    NetcdHistoryLeftBehind,
+    NetcdSettingsDiffer,
+    NetcdDuplicatePeer,
+    NetcdOtherHistory,
+    NetcdCertificateExpiresSoon,
+    NetcdCertificateExpires,
+}

@@ -1,0 +1,173 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Archive;
+using Netcd.Ctl.Tools.Recovery;
+using Netcd.Ctl.Tools.Undo;
+using Netcd.Server.Backup;
+using Netcd.Server.Backup.Archive;
+
+namespace Netcd.Ctl.Tools.Past;
+
+/// <summary>Where old v3 keys come from: a continuous backup, a snapshot file, or the cluster. It is at one point in time.</summary>
+internal abstract class PastSource : IDisposable
+{
+    /// <summary>Such as "the backup".</summary>
+    public abstract string Name { get; }
+
+    /// <summary>Whether it reaches the present, or nearly so. If not, nothing is known of the time after its end.</summary>
+    public virtual bool IsCurrent => true;
+
+    /// <summary>Where else to look for what is older than <see cref="Oldest"/>: a sentence after a full stop, or nothing.</summary>
+    public virtual string OtherSources => "";
+
+    public PastPoint Oldest { get; protected set; } = PastPoint.Of(revision: 1);
+
+    /// <summary>What <see cref="ReadAsync"/> reads.</summary>
+    public PastPoint Point { get; protected set; } = PastPoint.Of(revision: 1);
+
+    /// <summary>The newest revision of a snapshot file, or of the cluster when the command began.</summary>
+    public long LastRevision { get; protected set; }
+
+    /// <summary>Runs a command on the source that the flags name, and reports what cannot be read as its error.</summary>
+    /// <remarks>The cluster may be null if the flags <see cref="NamesCopy">name a copy</see>.</remarks>
+    public static async Task<int> RunAsync(Invocation call, NetcdV3Client? cluster, byte[] prefix, Func<PastSource, Task<int>> run)
+    {
+        if (NamesBackup(call))
+        {
+            return await ArchiveSession.RunAsync(call, session => UseAsync(new BackupSource(session, cluster)));
+        }
+
+        try
+        {
+            return await UseAsync(!call.Flags.IsGiven("snapshot")
+                ? new ClusterSource(cluster!, V3KeyRange.Prefix(prefix).Key, call.Console)
+                : call.Flags.Text("snapshot") is { Length: > 0 } path
+                    ? new SnapshotSource(path, call.Flags.Switch("skip-hash-check"), SourceDirectory.FilesFor(call.Console))
+                : throw CommandException.Usage("--snapshot needs a file from \"netcdctl snapshot save\""));
+        }
+        catch (Exception problem) when (DataCopy.IsDataError(problem))
+        {
+            throw new CommandException(ExitCode.BadArguments, $"Error:  {problem.Message}");
+        }
+
+        async Task<int> UseAsync(PastSource source)
+        {
+            using (source)
+            {
+                return await run(source);
+            }
+        }
+    }
+
+    /// <summary>An empty URL, as from an unset variable, must not choose another source.</summary>
+    public static bool NamesBackup(Invocation call) => ArchiveFlags.Source.Append(ArchiveFlags.Kept)
+        .FirstOrDefault(flag => call.Flags.Find(flag.Name) is not null && call.Flags.IsGiven(flag.Name)) switch
+    {
+        null => false,
+        var flag when call.Flags.IsGiven("snapshot") => throw CommandException.Usage($"--snapshot cannot be combined with --{flag.Name}"),
+        _ => true,
+    };
+
+    /// <summary>Whether the flags name a backup or a snapshot file, which are read without a cluster.</summary>
+    public static bool NamesCopy(Invocation call) => NamesBackup(call) || call.Flags.IsGiven("snapshot");
+
+    /// <summary>Finds out which revisions it has. Call it first.</summary>
+    /// <param name="report">Gets the notes for an undo. Null for a command that only reads the keys of a point in time.</param>
+    public abstract Task OpenAsync(UndoReport? report);
+
+    /// <summary>Refuses a cluster that the source does not come from. Call it at a point in time.</summary>
+    public abstract Task RequireOwnAsync(NetcdV3Client cluster, byte[] prefix, UndoReport report);
+
+    /// <summary>Goes to what the user has asked for; to the end if that is nothing.</summary>
+    /// <param name="pointInTime">What the flags say.</param>
+    /// <param name="clusterRevision">The cluster's revision when the command began. A backup may lag behind it. Null if unknown.</param>
+    /// <exception cref="CommandException">The source lacks it.</exception>
+    public virtual Task MoveToAsync(PointInTime pointInTime, long? clusterRevision)
+    {
+        if (pointInTime.Time is not null || pointInTime.V2Index is not null)
+        {
+            throw CommandException.Usage(
+                $"{Name} has neither times nor v2 indexes, which only a continuous backup has. Give --revision; "
+                    + "\"netcdctl archive changes\" helps to find it");
+        }
+
+        var revision = pointInTime.Revision ?? LastRevision;
+        return revision >= Oldest.Revision && revision <= LastRevision
+            ? MoveToAsync(PastPoint.Of(revision))
+            : throw CommandException.Usage($"{Name} does not have revision {revision}, only {Oldest.Revision} to {LastRevision}"
+                + (revision < Oldest.Revision ? OtherSources : ""));
+    }
+
+    /// <summary>Goes to a point that it has reported.</summary>
+    public virtual Task MoveToAsync(PastPoint point)
+    {
+        Point = point;
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Returns keys in order. No compaction can take them any more, and they can be enumerated until the next move.</summary>
+    public abstract Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys);
+
+    /// <summary>Returns the keys that differ at a later point in time, and goes there.</summary>
+    public abstract Task<List<KeyDifference>> CompareWithAsync(KeySelection keys, PointInTime later);
+
+    /// <summary>Counts the keys in a range, if that needs no reading of them. Otherwise returns null.</summary>
+    public virtual long? Count(V3KeyRange range) => null;
+
+    /// <summary>Returns the first of a few keys that exists; null if none does, as far as the user may see.</summary>
+    public virtual Task<ByteString?> FindFirstAsync(IReadOnlyList<ByteString> keys) =>
+        FindFirstAsync(keys, async key => (await ReadAsync(KeySelection.Of(V3KeyRange.Of(key)))).Any());
+
+    /// <summary>The same by a request for each key.</summary>
+    public static async Task<ByteString?> FindFirstAsync(IReadOnlyList<ByteString> keys, Func<ByteString, Task<bool>> exists)
+    {
+        foreach (var key in keys)
+        {
+            try
+            {
+                if (await exists(key))
+                {
+                    return key;
+                }
+            }
+            catch (NetcdV3Exception refused) when (refused.Status == StatusCode.PermissionDenied)
+            {
+                // The user may still read the other keys.
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns the seconds for which a lease was granted; null if that is unknown.</summary>
+    public abstract long? TtlOf(long lease);
+
+    /// <summary>Visits the changes after its point, until <paramref name="visit"/> returns false. Move before the next read.</summary>
+    public abstract Task ReadLaterAsync(KeySelection keys, Func<PastChange, bool> visit);
+
+    /// <summary>Visits all changes in periods, the newest period first. It yields the start of each, and is then at its end.</summary>
+    /// <param name="keys">The keys whose changes are visited.</param>
+    /// <param name="visit">Gets each change.</param>
+    /// <param name="neededSince">Gets the end of the next period, and returns how far back the caller will read at least.</param>
+    public virtual async IAsyncEnumerable<PastPoint> ReadPeriodsAsync(
+        KeySelection keys, Action<PastChange> visit, Func<DateTimeOffset, DateTimeOffset> neededSince)
+    {
+        await MoveToAsync(Oldest);
+        await ReadLaterAsync(keys, change =>
+        {
+            visit(change);
+            return true;
+        });
+        await MoveToAsync(PastPoint.Of(LastRevision));
+        yield return Oldest;
+    }
+
+    public virtual void Dispose()
+    {
+    }
+}

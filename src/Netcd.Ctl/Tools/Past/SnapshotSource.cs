@@ -1,0 +1,234 @@
+using System.Buffers.Binary;
+using System.Text;
+using Google.Protobuf;
+using Netcd.Client.V3;
+using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Undo;
+using Netcd.Disk;
+using Netcd.Disk.Files;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Persistence;
+using Netcd.Mvcc.Records;
+using Netcd.Server.Backup;
+using Netcd.Server.Backup.Archive;
+using Netcd.Wire.Buckets;
+
+namespace Netcd.Ctl.Tools.Past;
+
+/// <summary>A file from <c>snapshot save</c>. It is ordered by revision, so each read is one pass, which keeps only its keys.</summary>
+/// <param name="path">The file.</param>
+/// <param name="skipsHashCheck">Whether to accept it without a valid checksum, as a copy of a member's database has none.</param>
+/// <param name="files">The file system.</param>
+internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSystem files) : PastSource
+{
+    private const int SliceBytes = 16 * 1024 * 1024;
+
+    private readonly SavedSnapshot _file = SavedSnapshot.Open(path, files);
+    private Task _hashCheck = Task.CompletedTask;
+
+    public override string Name => "the snapshot";
+
+    public override bool IsCurrent => false;
+
+    public override string OtherSources => ". For an earlier point in time, give an older file, or --backup-url of a continuous backup";
+
+    private MvccStore LeaseStore => field ??= StoredBuckets.Load(_file.Database.Buckets, [MvccBuckets.Leases]);
+
+    public override Task OpenAsync(UndoReport? report)
+    {
+        Open(hashesBesideRead: report is null);
+        report?.Note($"Note: the snapshot has the revisions {Oldest.Revision} to {LastRevision}, without their times. "
+            + "What was written or deleted after it is unknown.");
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Verifies the file, and finds out which revisions it has.</summary>
+    /// <param name="hashesBesideRead">Whether the checksum is computed during the first read, which fails if that does not match.</param>
+    public void Open(bool hashesBesideRead)
+    {
+        if (!skipsHashCheck && !_file.HasHash)
+        {
+            throw CommandException.Usage(
+                $"{SingleLine.Escape(path)} is not a complete file from \"etcdctl snapshot save\": its trailing checksum is missing. "
+                    + "If it is a copy of member/snap/db, add --skip-hash-check");
+        }
+
+        if (!skipsHashCheck && hashesBesideRead)
+        {
+            _hashCheck = Task.Factory.StartNew(CheckHash, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        }
+        else if (!skipsHashCheck)
+        {
+            _file.RequireValidHash();
+        }
+
+        ReportDamage(() =>
+        {
+            Oldest = PastPoint.Of(Math.Max(1, StoredBuckets.Load(_file.Database.Buckets, [MvccBuckets.Meta]).CompactedRevision));
+            var last = _file.Database.FindLastKey(MvccBuckets.Keys);
+            LastRevision = Math.Max(Oldest.Revision, last is null ? 0 : StoredChange.RevisionOf(last));
+        });
+
+        void CheckHash()
+        {
+            using var file = SavedSnapshot.Open(path, DataCopy.Files); // Its reads must not count as progress.
+            file.RequireValidHash();
+        }
+    }
+
+    /// <summary>The file does not name its cluster. But what the cluster had at the file's last revision must be in it.</summary>
+    /// <remarks>The members come last, since clusters that were started with the same flags have the same IDs.</remarks>
+    public override async Task RequireOwnAsync(NetcdV3Client cluster, byte[] prefix, UndoReport report)
+    {
+        var sample = await UndoOrigin.SampleAsync(cluster, prefix, revisionMax: 0, LastRevision) is { Count: > 0 } then
+            ? then
+            : (await UndoOrigin.SampleAsync(cluster, prefix, revisionMax: 0)).FindAll(pair => pair.CreateRevision <= LastRevision);
+        var old = sample.FindAll(pair => pair.ModRevision <= LastRevision);
+        var names = sample.Select(static pair => pair.Key).ToHashSet();
+        var saved = Read(new KeySelection(V3KeyRange.All, key => names.Contains(ByteString.CopyFrom(key))), LastRevision);
+        var isOwn = old.Count > 0
+            ? UndoOrigin.AreShared(old.ConvertAll(saved.Contains))
+            : sample.TrueForAll(pair => saved.Exists(one => one.Key == pair.Key && one.CreateRevision == pair.CreateRevision))
+                && await HasMemberAsync(cluster, prefix);
+        if (!isOwn)
+        {
+            report.Refuse(
+                ExitCode.BadArguments,
+                $"the cluster at the endpoints shows no sign that {SingleLine.Escape(path)} comes from it. Check --endpoints and "
+                    + "--snapshot. If both are meant, add --other-cluster.");
+        }
+    }
+
+    public override Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys) =>
+        Task.FromResult<IEnumerable<KeyValue>>(Read(keys, Point.Revision));
+
+    /// <summary>Reads the changes between the two points, and then what those keys had before. Together, that is one pass.</summary>
+    public override async Task<List<KeyDifference>> CompareWithAsync(KeySelection keys, PointInTime later)
+    {
+        var (start, changed) = (Point.Revision, new HashSet<ByteString>());
+        await MoveToAsync(later, clusterRevision: null);
+        var after = Replay(keys, start, Point.Revision, change => changed.Add(change.Pair.Key));
+        return KeyDifference.Between(changed.Count == 0 ? [] : Read(KeySelection.Of(changed), start), after.Values);
+    }
+
+    public override Task<ByteString?> FindFirstAsync(IReadOnlyList<ByteString> keys)
+    {
+        var found = keys is [] ? [] : Replay(new KeySelection(V3KeyRange.All, IsSought), after: 0, Point.Revision, static _ => { });
+        return Task.FromResult(keys.FirstOrDefault(found.ContainsKey));
+
+        bool IsSought(ReadOnlySpan<byte> stored)
+        {
+            for (var position = 0; position < keys.Count; position++)
+            {
+                if (stored.SequenceEqual(keys[position].Span))
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+    }
+
+    /// <summary>The file has only the leases of its last revision.</summary>
+    public override long? TtlOf(long lease) => LeaseStore.Leases.TryFind(lease, out var saved) ? saved.TtlSeconds : null;
+
+    public override Task ReadLaterAsync(KeySelection keys, Func<PastChange, bool> visit)
+    {
+        var goesOn = true;
+        Replay(keys, after: 0, LastRevision, change => goesOn = goesOn && (change.Pair.ModRevision <= Point.Revision || visit(change)));
+        return Task.CompletedTask;
+    }
+
+    public override void Dispose()
+    {
+        _file.Dispose();
+        base.Dispose();
+    }
+
+    private List<KeyValue> Read(KeySelection keys, long revision)
+    {
+        var pairs = Replay(keys, after: 0, revision, static _ => { }).Values.ToList();
+        pairs.Sort(static (left, right) => left.Key.Span.SequenceCompareTo(right.Key.Span));
+        return pairs;
+    }
+
+    /// <summary>Visits the changes between two revisions, and returns those of their keys that exist at the end.</summary>
+    private Dictionary<ByteString, KeyValue> Replay(KeySelection keys, long after, long until, Action<PastChange> visit)
+    {
+        var pairs = new Dictionary<ByteString, KeyValue>();
+        ReadChanges(after, until, (position, stored) =>
+        {
+            var revision = StoredChange.RevisionOf(position);
+            var fields = KeyValueFields.Read(stored);
+            if (revision > until || !keys.Contains(fields.Key))
+            {
+                return;
+            }
+
+            var pair = keys.WithoutValue(fields) ?? KeyValue.Parser.ParseFrom(stored);
+            pair.ModRevision = revision; // A tombstone stores none.
+            pairs.Remove(pair.Key, out var previous);
+            var change = new PastChange(PastPoint.Of(revision - 1), pair, previous);
+            if (!change.IsDeletion)
+            {
+                pairs.Add(pair.Key, pair);
+            }
+
+            visit(change);
+        });
+        return pairs;
+    }
+
+    /// <summary>Reads slices of the bucket of keys, from after one revision until it has passed another.</summary>
+    private void ReadChanges(long after, long until, PairVisitor visit)
+    {
+        var (last, lastBytes) = (new byte[byte.MaxValue], sizeof(long));
+        BinaryPrimitives.WriteInt64BigEndian(last, after + 1); // A position is longer, so it follows its revision alone.
+        PairVisitor note = (position, stored) =>
+        {
+            visit(position, stored);
+            lastBytes = position.TryCopyTo(last) ? position.Length : lastBytes;
+        };
+        ReportDamage(() =>
+        {
+            while (!_file.Database.ReadSlice(MvccBuckets.Keys, last[..lastBytes], SliceBytes, note)
+                && BinaryPrimitives.ReadInt64BigEndian(last) <= until)
+            {
+                // It has read one slice.
+            }
+        });
+        _hashCheck.GetAwaiter().GetResult();
+    }
+
+    private void ReportDamage(Action read)
+    {
+        try
+        {
+            read();
+        }
+        catch (DataDirectoryException damage) when (skipsHashCheck) // Its own advice is for a member's file.
+        {
+            throw CommandException.Usage(
+                SingleLine.Escape($"{path} {damage.Problem}. Copy it again, or save a file with \"etcdctl snapshot save\""));
+        }
+        catch
+        {
+            _hashCheck.GetAwaiter().GetResult(); // A wrong checksum is the better explanation.
+            throw;
+        }
+    }
+
+    private async Task<bool> HasMemberAsync(NetcdV3Client cluster, byte[] prefix)
+    {
+        var members = new HashSet<string>();
+        ReadBucket("members", (id, _) => members.Add(Encoding.ASCII.GetString(id)));
+        var header = (await cluster.Keys.RangeAsync(new() { Key = V3KeyRange.Prefix(prefix).Key, CountOnly = true })).Header;
+        return members.Contains($"{header.MemberId:x}");
+    }
+
+    private void ReadBucket(string name, PairVisitor visit) =>
+        _file.Database.Buckets.FirstOrDefault(bucket => bucket.Name == name)?.Read(visit);
+}

@@ -1,0 +1,145 @@
+using Google.Protobuf;
+using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
+using Netcd.Ctl.Tools.Archive;
+using Netcd.Ctl.Tools.Past;
+using Netcd.Kubernetes;
+using Netcd.Kubernetes.Showing;
+using Netcd.Server.Backup.Archive;
+using static Netcd.Client.V3.Messages.RangeRequest.Types;
+
+namespace Netcd.Ctl.Tools.Reading;
+
+/// <summary>The v3 command <c>get</c> with a flag that etcdctl lacks: it reads any source, and shows Kubernetes' objects as YAML.</summary>
+internal static class PastGet
+{
+    /// <summary>Shells do not offer those that would keep a prefix from completing to a flag of etcdctl.</summary>
+    public static IReadOnlyList<CommandFlag> Flags { get; } =
+    [
+        .. PastFlags.Source.Concat(PastFlags.Objects).Append(PastFlags.ShowSecrets)
+            .Append(new(FlagKind.Switch, "decode", "show Kubernetes objects as YAML; the default with each flag that etcdctl lacks"))
+            .Append(new(FlagKind.Switch, "show-managed-fields", "include the managedFields of Kubernetes objects"))
+            .Select(static flag => flag with { IsOfNetcd = true, SkipsCompletion = true }),
+    ];
+
+    public static async Task<int> RunAsync(Invocation call, RangeRequest request)
+    {
+        UndoFlags.RequireSourceOfApi(call);
+        var pointInTime = ArchiveFlags.PointInTimeOf(call);
+        V3Exit.Require(request.Revision == 0 || !pointInTime.IsChosen, "`--rev` cannot be combined with another point in time");
+        using var session = PastSource.NamesCopy(call) ? null : new V3Session(call, waitsForever: false);
+        if (session is null)
+        {
+            V3Variables.Apply(call);
+        }
+
+        var output = new V3Output(call);
+        using var step = call.Console.Progress.Begin("reading");
+        return await PastFlags.ReadAsync(
+            call, session is null ? null : await session.ConnectAsync(), request.Key.ToByteArray(),
+            request.Revision > 0 ? new PointInTime { Revision = request.Revision } : pointInTime,
+            async source =>
+            {
+                var keys = await PastKeys.OfAsync(call, new V3KeyRange(request.Key, request.RangeEnd), source);
+                var needsValues = request is { KeysOnly: false, CountOnly: false } || request.SortTarget == SortTarget.Value;
+                var selection = needsValues ? keys.Selection : keys.Selection with { NeedsValue = static _ => false };
+                var pairs = (await source.ReadAsync(selection)).ToList();
+                var response = Respond(request, pairs, source.Point);
+                var hidden = response.Kvs.Where(pair => keys.Hides(call, pair)).Select(static pair => pair.Key).ToHashSet();
+                var report = KeyResults.Of(call, request, Mask(response, hidden));
+                var decodes = !output.IsHex && (!call.Flags.IsGiven("decode") || call.Flags.Switch("decode"));
+                output.Print(decodes ? report with { Simple = _ => PrintDecoded(call, output, keys, response, hidden) } : report);
+                if (hidden.Count > 0)
+                {
+                    call.Console.Errors.WriteLine($"Note: the values of {Pluralizer.Of(hidden.Count, "Secret", "Secrets")} are masked. "
+                        + "To see them, give the key of one, or add --show-secrets.");
+                }
+
+                if ((keys.FindAbsent(pairs.Select(static pair => pair.Key)) ?? (pairs is [] ? "such key" : null)) is { } absent)
+                {
+                    call.Console.Errors.WriteLine($"There is no {absent} in {source.Name} at {source.Point}.");
+                }
+
+                return ExitCode.Success;
+            });
+    }
+
+    /// <summary>Filters, sorts and limits as a member does.</summary>
+    private static RangeResponse Respond(RangeRequest request, List<KeyValue> pairs, PastPoint point)
+    {
+        var found = pairs.FindAll(pair => IsWithin(pair.ModRevision, request.MinModRevision, request.MaxModRevision)
+            && IsWithin(pair.CreateRevision, request.MinCreateRevision, request.MaxCreateRevision));
+        var sorted = request.SortTarget switch
+        {
+            SortTarget.Create => Sort(static pair => pair.CreateRevision, comparer: null),
+            SortTarget.Mod => Sort(static pair => pair.ModRevision, comparer: null),
+            SortTarget.Version => Sort(static pair => pair.Version, comparer: null),
+            SortTarget.Value => Sort(static pair => pair.Value, KeySelection.KeyOrder),
+            _ => Sort(static pair => pair.Key, KeySelection.KeyOrder),
+        };
+        var count = request.CountOnly ? 0 : request.Limit > 0 ? (int)Math.Min(request.Limit, found.Count) : found.Count;
+        return new RangeResponse
+        {
+            Header = new() { Revision = point.Revision },
+            Kvs = { sorted.Take(count).Select(pair => request.KeysOnly ? new KeyValue(pair) { Value = ByteString.Empty } : pair) },
+            More = !request.CountOnly && count < found.Count,
+            Count = pairs.Count,
+        };
+
+        static bool IsWithin(long revision, long min, long max) => revision >= min && (max == 0 || revision <= max);
+
+        IEnumerable<KeyValue> Sort<T>(Func<KeyValue, T> by, IComparer<T>? comparer) =>
+            request.SortOrder == SortOrder.Descend ? found.OrderByDescending(by, comparer) : found.OrderBy(by, comparer);
+    }
+
+    /// <summary>The formats of etcdctl have the stored bytes, so there the mask replaces the whole value.</summary>
+    private static RangeResponse Mask(RangeResponse response, HashSet<ByteString> hidden)
+    {
+        var masked = hidden.Count == 0 ? response : response.Clone();
+        foreach (var pair in masked.Kvs.Where(pair => hidden.Contains(pair.Key)))
+        {
+            pair.Value = ByteString.CopyFromUtf8(SecretMask.Text);
+        }
+
+        return masked;
+    }
+
+    /// <summary>The objects form a YAML stream, in which a comment names each. Any other key appears as in etcdctl.</summary>
+    private static void PrintDecoded(Invocation call, V3Output output, PastKeys keys, RangeResponse response, HashSet<ByteString> hidden)
+    {
+        var (valuesOnly, followsObject) = (call.Flags.Switch("print-value-only"), false);
+        foreach (var (position, pair) in response.Kvs.Index())
+        {
+            var value = new EncodedValue(pair.Value.Memory);
+            var decoded = value.Decode(out var problem);
+            var isHidden = hidden.Contains(pair.Key);
+            var isObject = isHidden
+                || ((decoded is not null || problem is not null) && IsOfApiServer(call, keys, pair.Key, value, decoded));
+            output.Lines(position > 0 && (isObject || followsObject) ? ["---"] : []);
+            followsObject = isObject;
+            if (!isObject)
+            {
+                KeyResults.PrintSimple(output, [pair], valuesOnly);
+                continue;
+            }
+
+            if (isHidden && decoded is not null)
+            {
+                SecretMask.Apply(pair.Key.ToStringUtf8(), decoded);
+            }
+
+            var name = $"# {PastKeys.NameOf(pair.Key, keys.Identify(pair.Key, decoded))}";
+            output.Lines(decoded is null ? [$"{name} is {SingleLine.Escape(problem ?? "damaged")}"] : valuesOnly ? [] : [name]);
+            output.Lines(decoded?.ToYaml(pair.ModRevision, call.Flags.Switch("show-managed-fields")).Split('\n')[..^1] ?? []);
+        }
+    }
+
+    /// <summary>Other programs store JSON and compressed values too, and want them back as they are.</summary>
+    private static bool IsOfApiServer(Invocation call, PastKeys keys, ByteString key, EncodedValue value, KubernetesObject? decoded) =>
+        value.HasMark || call.Flags.Switch("decode") || keys.Registry is not null || key.Span.StartsWith("/registry/"u8)
+        || (decoded is not null && keys.Identify(key, decoded) is { IsCustom: true });
+}

@@ -1,0 +1,71 @@
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
+using Netcd.Ctl.Tools.Archive;
+using Netcd.Disk;
+using Netcd.Raft;
+using Netcd.Server.Backup;
+using Netcd.Server.Backup.Archive;
+
+namespace Netcd.Ctl.Tools.Recovery;
+
+/// <summary>The part of <c>restore</c> that reads a continuous backup.</summary>
+internal static class ArchiveRestore
+{
+    /// <summary>Rebuilds the point in time that the flags name, and passes it on with the amount by which to raise its revision.</summary>
+    /// <param name="call">The command.</param>
+    /// <param name="output">Where the result is going.</param>
+    /// <param name="write">Writes the result. It also gets what that inherits, and the clusters that have written there.</param>
+    public static Task RunAsync(Invocation call, string output, Action<ArchiveReplay, ulong, ParentTimeline, ClusterId[]> write)
+    {
+        var pointInTime = ArchiveFlags.PointInTimeOf(call);
+        return ArchiveSession.RunAsync(call, session =>
+        {
+            var timeline = session.ReadHistory();
+            var span = pointInTime.FindVouchedIn(session.Store, timeline);
+            var isLatest = !pointInTime.IsChosen && span.KeptAs is null;
+            var end = isLatest ? span.VouchedEnd(Heartbeat.Read(session.Store, span)) : (ArchivePoint?)null;
+            using var replay = session.Replay(span, pointInTime, output);
+            var point = replay.Point;
+            var margin = call.Flags.Unsigned("bump-revision") is > 0 and var given ? Math.Min(given, long.MaxValue) : RestoreBump.Margin;
+            var clusters = session.AllTimelines.Select(static bases => bases.First().Chain.Cluster)
+                .Concat(span.KeptAs is null ? [] : [span.Chain.Cluster]).Select(static id => new ClusterId(id));
+
+            // Who chooses a point gives up the later writes. A recovery names one only because the backup is damaged after it.
+            var parent = replay.AsParent with { IsDismissed = !isLatest && !call.Flags.Switch("recovery") };
+            write(replay, RestoreBump.Of(session.Store, timeline, point, margin), parent, [.. clusters]);
+            var age = end is { Time: var time } ? $" It was current {Durations.Describe(call.Clock.GetUtcNow() - time)} ago." : "";
+            ResultPrinter.Print(call, $"Restored {point} of history {timeline[0].Chain.TimelineId}.{age}", json =>
+            {
+                json.WriteString("history", timeline[0].Chain.TimelineId);
+                ArchiveCommands.WritePoint(json, point);
+                if (end is { TimeText: var text })
+                {
+                    json.WriteString("currentAt", text);
+                }
+            });
+            return Task.FromResult(ExitCode.Success);
+        });
+    }
+
+    /// <summary>Restores to a file like that of <c>snapshot save</c>.</summary>
+    public static async Task<int> ToFileAsync(Invocation call, string path)
+    {
+        if (Path.Exists(path))
+        {
+            throw CommandException.Usage($"{path} exists. Nothing was changed. Move it away, or choose another --output-file");
+        }
+
+        await RunAsync(call, path, (replay, bump, parent, _) => ReplayedKeyPasses.Count(replay.FreezeV3(), call.Console).UseRaised(
+            bump, path,
+            v3 => new DataCopy(SavedSnapshot.LogFor(members: 1), initialMembers: [], Dialect.Etcd34, v3, v2Bump: 0) { Parent = parent }
+                .WriteSnapshot(path)));
+        if (!call.WantsJson)
+        {
+            call.Console.Output.WriteLine(
+                $"{path} is for \"snapshot restore\". Its revision is raised already. It has no keys of the v2 API.");
+        }
+
+        return ExitCode.Success;
+    }
+}

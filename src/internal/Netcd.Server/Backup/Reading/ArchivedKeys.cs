@@ -1,0 +1,147 @@
+using Netcd.Disk;
+using Netcd.Disk.Files;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Requests;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Archiving;
+using Netcd.Server.Options;
+
+namespace Netcd.Server.Backup.Reading;
+
+/// <summary>Reads v3 keys of the past from a member's own backup, for the console. Thread-safe.</summary>
+/// <remarks>That is a whole restore inside the member. So one runs at a time, and gives up before memory or disk get scarce.</remarks>
+public sealed class ArchivedKeys
+{
+    private const string Advice = "Use \"netcdctl undo\".";
+    private const int PageKeys = 1000;
+
+    /// <summary>The index of tiny keys takes several times their size in the backup.</summary>
+    private const int MemoryPerByte = 4;
+
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(20);
+
+    private readonly MemberOptions _options;
+    private readonly ArchiveOptions _archive;
+    private readonly BackupTimelineMarkers _markers;
+    private readonly TimeProvider _time;
+    private readonly MvccReader _store;
+    private int _isReading;
+
+    internal ArchivedKeys(MemberOptions options, ArchiveOptions archive, BackupTimelineMarkers markers, MvccReader store, TimeProvider time)
+    {
+        _options = options;
+        _archive = archive;
+        _markers = markers;
+        _time = time;
+        _store = store;
+    }
+
+    /// <summary>Returns the keys of a range at a time, and the revision then.</summary>
+    /// <param name="time">The time.</param>
+    /// <param name="start">The first key.</param>
+    /// <param name="end">The key after the last; a zero byte for none.</param>
+    /// <param name="cancellationToken">Ends the restore.</param>
+    /// <exception cref="Exception">One that <see cref="DataCopy.IsDataError"/> accepts. Its message is for the user.</exception>
+    public async Task<(long Revision, IReadOnlyList<ArchivedKey> Keys)> ReadAsync(
+        DateTimeOffset time, byte[] start, byte[] end, CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _isReading, 1) == 1)
+        {
+            throw new IOException("This member is reading the backup for another request. Try again.");
+        }
+
+        try
+        {
+            return await Task.Factory.StartNew(
+                () => Read(new PointInTime { Time = time }, new KeyRange(start, end), cancellationToken),
+                cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        }
+        finally
+        {
+            Volatile.Write(ref _isReading, 0);
+        }
+    }
+
+    private (long, IReadOnlyList<ArchivedKey>) Read(PointInTime pointInTime, KeyRange range, CancellationToken cancellationToken)
+    {
+        var currentRevision = _store.CurrentRevision;
+        using var archive = ArchiveStore.Open(
+            _archive.ForReading(RetryTimeout, (_, time) => Task.Delay(time, cancellationToken).Wait(cancellationToken)), _time);
+        var span = FindSpan(archive, pointInTime);
+        if (pointInTime.Time > span.Last.Time && currentRevision > span.Last.Revision)
+        {
+            throw new ArchiveException($"The backup ends at {span.Last}, and the cluster has later writes. Try again when it has them.");
+        }
+
+        var roomBytes = Math.Min(
+            Math.Min(_options.Memory.LimitBytes, _options.Heap.MeasureFreeForRequests()) / MemoryPerByte,
+            DiskReserve.ForScratch.RoomIn(DataCopy.Files, _options.DataDirectory) / 2);
+        using var replay = ArchiveReplay.Open(archive, span, pointInTime, _options.DataDirectory, bytes =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (Interlocked.Add(ref roomBytes, -bytes) < 0)
+            {
+                throw new IOException($"The backup is too large for the memory or the disk that this member has free. {Advice}");
+            }
+        });
+        return (replay.Point.Revision, ReadRange(replay.V3Store, range));
+    }
+
+    /// <summary>It reads no deleted object: those may be older than the retention, and only the bucket's owner may have them.</summary>
+    private ArchiveSpan FindSpan(ArchiveStore archive, PointInTime pointInTime)
+    {
+        try
+        {
+            return pointInTime.FindIn(ReadOwnTimeline(archive));
+        }
+        catch (ArchiveException failure)
+        {
+            if (!_archive.MayBeCuredByDeleted(failure))
+            {
+                throw;
+            }
+
+            throw new ArchiveException($"{failure.Message} The bucket keeps deleted objects. Use \"netcdctl undo --include-deleted\".");
+        }
+    }
+
+    private IReadOnlyList<ArchiveSpan> ReadOwnTimeline(ArchiveStore archive)
+    {
+        var timeline = ClusterTimeline.ReadTag(_markers)?.History;
+        return archive.ListBases().Where(name => name.Chain.History == timeline).ToList() is [_, ..] bases
+            ? ArchiveSpan.Read(archive, bases)
+            : throw new ArchiveException("The backup has nothing of this cluster yet.");
+    }
+
+    private List<ArchivedKey> ReadRange(MvccReader store, KeyRange range)
+    {
+        const int OverheadBytes = 100;
+        var keys = new List<ArchivedKey>();
+        var roomBytes = _options.Memory.UnsavedBytesMax;
+        while (true)
+        {
+            var page = (V3Result.Found)store.Range(new RangeRequest(range) { Limit = PageKeys });
+            foreach (var record in page.Keys)
+            {
+                var fields = record.ReadFields();
+                roomBytes -= fields.Key.Length + fields.Value.Length + OverheadBytes;
+                keys.Add(roomBytes >= 0
+                    ? new ArchivedKey(fields.Key.ToArray(), fields.Value.ToArray(), fields.Lease)
+                    : throw new IOException($"The folder is too large for the console. {Advice}"));
+            }
+
+            if (!page.HasMore)
+            {
+                return keys;
+            }
+
+            range = range with { Key = (byte[])[.. keys[^1].Key, 0] };
+        }
+    }
+}
+
+/// <summary>A v3 key as the backup has it.</summary>
+/// <param name="Key">The key.</param>
+/// <param name="Value">Its value.</param>
+/// <param name="Lease">Its lease; 0 for none.</param>
+public sealed record ArchivedKey(byte[] Key, byte[] Value, long Lease);

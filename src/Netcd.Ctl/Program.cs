@@ -70,8 +70,11 @@ internal static class Program
         {
             return await DispatchAsync(name, arguments, console, variables);
         }
-        catch (CommandException problem)
+        catch (Exception failure) when (failure.GetBaseException() is OutOfMemoryException || failure is CommandException)
         {
+            // The binary has no stack traces, so the runtime would print only addresses.
+            var problem = failure as CommandException ?? CommandException.Usage(
+                "there is not enough memory for this command. Give it fewer keys, or run it where netcdctl gets more memory");
             await console.Output.FlushAsync();
             await console.Errors.WriteLineAsync(problem.Message);
             return problem.ExitCode;
@@ -95,7 +98,7 @@ internal static class Program
         (var command, var isV3, arguments, var api) = await new ApiSelector(v2, v3).SelectAsync(arguments, console, variables);
         if (isV3)
         {
-            return await new V3CommandLineTool(v3) { Map = map }.RunAsync(arguments, console, variables);
+            return await new V3CommandLineTool(v3) { Map = map, Api = api }.RunAsync(arguments, console, variables);
         }
 
         var isOwn = command is { IsEtcdctlCommand: false };

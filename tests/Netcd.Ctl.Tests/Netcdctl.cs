@@ -26,13 +26,26 @@ internal static class Netcdctl
     public static Task<CtlResult> RunAsync(string name, IEnumerable<string> arguments, string input) =>
         RunAsync(name, arguments, input, new Dictionary<string, string>());
 
-    public static async Task<CtlResult> RunAsync(
-        string name, IEnumerable<string> arguments, string input, IReadOnlyDictionary<string, string> variables)
+    public static Task<CtlResult> RunAsync(
+        string name, IEnumerable<string> arguments, string input, IReadOnlyDictionary<string, string> variables) =>
+        RunAsync(name, arguments, input, variables, TimeProvider.System);
+
+    /// <summary>Runs it as if ten minutes had passed, in which no backup was written.</summary>
+    public static Task<CtlResult> RunLaterAsync(params string[] arguments) =>
+        RunAsync("netcdctl", [.. TimeoutFlags, .. arguments], input: "", new Dictionary<string, string>(), new LaterClock());
+
+    private static async Task<CtlResult> RunAsync(
+        string name, IEnumerable<string> arguments, string input, IReadOnlyDictionary<string, string> variables, TimeProvider clock)
     {
         using var output = new StringWriter { NewLine = "\n" };
         using var errors = new StringWriter { NewLine = "\n" };
-        using var console = new Terminal(new MemoryStream(Encoding.UTF8.GetBytes(input)), output, errors);
+        using var console = new Terminal(new MemoryStream(Encoding.UTF8.GetBytes(input)), output, errors) { Clock = clock };
         var exitCode = await Program.RunAsync(name, [.. arguments], console, variables);
         return new CtlResult(exitCode, output.ToString(), errors.ToString());
+    }
+
+    private sealed class LaterClock : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddMinutes(10);
     }
 }

@@ -27,8 +27,8 @@ internal sealed record Invocation(
     /// <summary>Explains a refused login.</summary>
     public PasswordHint PasswordHint { get; } = new();
 
-    /// <summary>The clock for <c>--total-timeout</c>.</summary>
-    public TimeProvider Clock { get; init; } = TimeProvider.System;
+    /// <summary>The clock for <c>--total-timeout</c>, and for times such as "ten minutes ago".</summary>
+    public TimeProvider Clock { get; init; } = Console.Clock;
 
     /// <summary>Whether to print JSON for commands other than those on keys, which etcdctl never does.</summary>
     public bool WantsJson => Format == "json" && !IsEtcdctl;

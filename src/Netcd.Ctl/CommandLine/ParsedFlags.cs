@@ -29,6 +29,9 @@ internal sealed class ParsedFlags(IReadOnlyList<CommandFlag> flags)
 
     public bool IsGiven(string name) => _given.ContainsKey(GetFlag(name));
 
+    /// <summary>Whether a flag is given that the command need not have.</summary>
+    public bool Has(string name) => FindOwn(name) is { } flag && _given.ContainsKey(flag);
+
     /// <summary>Sets a flag that was given by one of its names. Returns the error in Go's words, or null.</summary>
     public string? Set(CommandFlag flag, string name, string value)
     {

@@ -34,9 +34,7 @@ internal static class ApiChoice
     /// <summary>Chooses for one of netcdctl's own commands.</summary>
     /// <param name="call">The invocation.</param>
     /// <param name="only">The API that alone can run the line, if any. The command refuses an <c>--api</c> that contradicts it.</param>
-    /// <param name="subject">What the command is about.</param>
     /// <exception cref="CommandException">The variable is invalid, or the cluster does not tell.</exception>
-    public static async Task<EtcdApi> ChooseAsync(
-        Invocation call, EtcdApi? only = null, CommandSubject subject = CommandSubject.KeysOrUsers) =>
-        call.Api ?? only ?? OfVariable(call.Variables) ?? await ClusterApi.FindAsync(call, subject);
+    public static async Task<EtcdApi> ChooseAsync(Invocation call, EtcdApi? only = null) =>
+        call.Api ?? only ?? OfVariable(call.Variables) ?? await ClusterApi.FindAsync(call, CommandSubject.KeysOrUsers);
 }

@@ -27,7 +27,14 @@ internal static class ClusterApi
     }
 
     /// <exception cref="CommandException">Both APIs are in use, or no member responds.</exception>
-    public static async Task<EtcdApi> FindAsync(Invocation call, CommandSubject subject)
+    public static async Task<EtcdApi> FindAsync(Invocation call, CommandSubject subject) =>
+        await TryFindAsync(call, subject) ?? throw Unclear();
+
+    public static CommandException Unclear() => CommandException.Usage(
+        "the cluster has keys or users in both APIs, so it is unclear which are meant. Set ETCDCTL_API to 2 or 3, or give --api");
+
+    /// <summary>Returns null if both APIs are in use.</summary>
+    public static async Task<EtcdApi?> TryFindAsync(Invocation call, CommandSubject subject)
     {
         using var cluster = TryOpen(call);
         if (cluster is null)
@@ -36,7 +43,7 @@ internal static class ClusterApi
         }
 
         // A container's health check need not read v2's keys.
-        var isOnKeysOrUsers = subject is CommandSubject.KeysOrUsers or CommandSubject.BackupKeys;
+        var isOnKeysOrUsers = subject == CommandSubject.KeysOrUsers;
         if (!isOnKeysOrUsers && await AskV3Async(cluster, looksForUse: false) is (Use.Used or Use.NeedsLogin) and var v3)
         {
             var onlyV2CanRun = v3 == Use.NeedsLogin && !HasLogin(call)
@@ -53,9 +60,7 @@ internal static class ClusterApi
         {
             // A member that comes up a moment later must not get the command in the wrong API.
             var exitCode = FailureMessages.IsFinal(problem) ? ExitCode.BadConnection : ExitCode.ServerError;
-            return subject == CommandSubject.KeysOrUsers
-                ? throw new CommandException(exitCode, FailureMessages.Describe(call, problem))
-                : EtcdApi.V3;
+            return isOnKeysOrUsers ? throw new CommandException(exitCode, FailureMessages.Describe(call, problem)) : EtcdApi.V3;
         }
 
         if (v2 == Use.NotServed && subject != CommandSubject.Health)
@@ -65,10 +70,7 @@ internal static class ClusterApi
 
         return (v2, await AskV3Async(cluster, looksForUse: v2 == Use.Used)) switch
         {
-            (Use.Used, Use.Used or Use.NeedsLogin) when isOnKeysOrUsers => throw new CommandException(
-                ExitCode.BadArguments,
-                "Error:  the cluster has keys or users in both APIs, so it is unclear which are meant. "
-                    + "Set ETCDCTL_API to 2 or 3, or give --api."),
+            (Use.Used, Use.Used or Use.NeedsLogin) when isOnKeysOrUsers => null,
             (_, Use.NotServed) or (Use.Used, Use.Empty) => EtcdApi.V2,
             _ => EtcdApi.V3,
         };

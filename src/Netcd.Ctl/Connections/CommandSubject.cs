@@ -6,9 +6,6 @@ internal enum CommandSubject
     /// <summary>Each API has its own, so a doubt fails the command.</summary>
     KeysOrUsers,
 
-    /// <summary>The keys in a backup, which must be readable while no member responds.</summary>
-    BackupKeys,
-
     /// <summary>Both APIs have the same.</summary>
     Members,
 

@@ -36,9 +36,12 @@ internal sealed class V2Session : IDisposable
     /// <summary>
     /// Creates a client and switches it to the URLs that the members advertise, unless <c>--no-sync</c> or a Unix socket is given.
     /// </summary>
-    public static async Task<V2Session> OpenAsync(Invocation call)
+    public static Task<V2Session> OpenAsync(Invocation call) => OpenAsync(call, OptionsOf(call));
+
+    /// <summary>The same with the options that the command has already, so that it prompts for a password only once.</summary>
+    public static async Task<V2Session> OpenAsync(Invocation call, NetcdClientOptions options)
     {
-        var cluster = OpenWithoutSync(call);
+        var cluster = new V2Session(call, options);
         try
         {
             // A user who specifies a Unix socket may have no other route to the member.

@@ -1,4 +1,6 @@
+using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Dispatch;
@@ -144,6 +146,10 @@ internal sealed class CommandLineTool(
         try
         {
             return await command.RunWithProgressAsync(call with { Flags = values, IsEtcdctlCommand = command.IsEtcdctlCommand });
+        }
+        catch (NetcdV3Exception failure)
+        {
+            throw call.PasswordHint.Explain(V3Clients.ErrorOf(failure));
         }
         catch (CommandException failure)
         {

@@ -18,6 +18,9 @@ internal sealed class V3CommandLineTool(Command root)
     /// <inheritdoc cref="CommandLineTool.Map"/>
     public CommandMap? Map { get; init; }
 
+    /// <inheritdoc cref="Invocation.Api"/>
+    public EtcdApi? Api { get; init; }
+
     private bool IsEtcdutl => root.Name == "etcdutl";
 
     private IReadOnlyDictionary<string, string> Aliases => IsEtcdutl ? ParsedFlags.NoAliases : FlagAliases.OfV3Commands;
@@ -49,7 +52,7 @@ internal sealed class V3CommandLineTool(Command root)
             return PrintHelp(path, values, console);
         }
 
-        var call = new Invocation(values, global, console, variables) { IsEtcdctl = root.Name != "netcdctl" };
+        var call = new Invocation(values, global, console, variables) { IsEtcdctl = root.Name != "netcdctl", Api = Api };
         try
         {
             return await path.Command.RunWithProgressAsync(call);

@@ -51,7 +51,7 @@ internal sealed class Terminal : IDisposable
 
     public ProgressLine Progress { get; }
 
-    /// <summary>The clock of <see cref="Progress"/>.</summary>
+    /// <summary>The clock of <see cref="Progress"/>, and of the commands.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>Whether standard input is a terminal, so that a question may be asked.</summary>

@@ -8,7 +8,6 @@ using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Watching;
 using Netcd.Raft;
 using Netcd.Server.Admission;
-using Netcd.Server.Backup;
 using Netcd.Server.Backup.Reading;
 using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Applying;

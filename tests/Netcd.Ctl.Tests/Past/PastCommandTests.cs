@@ -70,7 +70,9 @@ public sealed class PastCommandTests(PastCommandTests.Afternoon past) : IClassFi
     [Theory, MemberData(nameof(Sources))]
     public async Task Export_writes_old_keys_for_import_and_objects_for_kubectl(SourceKind source)
     {
-        Assert.Equal("{\"motd\":\"hello\"}\n", await ReadAsync(source, "export", "/app", "--revision", past.Noon, "-o", "json"));
+        Assert.Equal(
+            """{"":{"dir":true,"api":"v3"},"motd":"hello"}""" + "\n",
+            await ReadAsync(source, "export", "/app", "--revision", past.Noon, "-o", "json"));
 
         var result = await RunAsync(source, ["export", .. Prod, "--manifests", "--revision", past.Noon]);
 
@@ -125,7 +127,9 @@ public sealed class PastCommandTests(PastCommandTests.Afternoon past) : IClassFi
 
         Assert.Contains("image: web:1", await ReadAsync(SourceKind.Backup, "get", Web, "--at", noon), StringComparison.Ordinal);
         Assert.Equal("old\n", await ReadAsync(SourceKind.Backup, ["get", "/v2/key", .. v2]));
-        Assert.Equal("{\"key\":\"old\"}\n", await ReadAsync(SourceKind.Backup, ["export", "/v2", .. v2, "-o", "json"]));
+        Assert.Equal(
+            """{"":{"dir":true,"api":"v2"},"key":"old"}""" + "\n",
+            await ReadAsync(SourceKind.Backup, ["export", "/v2", .. v2, "-o", "json"]));
         Assert.EndsWith(
             "+++ /v2/key, now\n@@ -1 +1 @@\n-old\n+new\n",
             (await AskAsync(SourceKind.Backup, ["diff", "/v2", .. v2])).Output,

@@ -10,7 +10,7 @@ public sealed class SubtreeFileTests
             "null", "true", "0x1", "é", "😀", "\u0001", "\u0085", "\u2028", "\ufeff", "\u007f", "longer text "];
 
     [Fact]
-    public void Random_entries_round_trip()
+    public async Task Random_entries_round_trip()
     {
         var random = new Random(1);
         for (var run = 0; run < 500; run++)
@@ -20,9 +20,12 @@ public sealed class SubtreeFileTests
                 random.Next(5) == 0 ? null : RandomText(random, maxPieces: 40),
                 random.Next(3) == 0 ? random.Next(1, 100_000) : null)).ToArray();
 
-            Assert.Equal(entries, SubtreeFile.Read("x.json", SubtreeJson.Write(entries, isIndented: true)));
-            Assert.Equal(entries, SubtreeFile.Read("x.yaml", SubtreeYaml.Write(entries)));
-            Assert.Equal(entries, SubtreeFile.Read("-", SubtreeYaml.Write(entries)));
+            var json = string.Concat(await SubtreeJson.WriteAsync(entries.ToAsyncEnumerable(), isIndented: true).ToListAsync());
+            var yaml = string.Concat(await SubtreeYaml.WriteAsync(entries.ToAsyncEnumerable()).ToListAsync());
+
+            Assert.Equal(entries, SubtreeFile.Read("x.json", json));
+            Assert.Equal(entries, SubtreeFile.Read("x.yaml", yaml));
+            Assert.Equal(entries, SubtreeFile.Read("-", yaml));
         }
     }
 
@@ -54,6 +57,7 @@ public sealed class SubtreeFileTests
     [InlineData("Cache:\n  ttl: 5", "key Cache is ambiguous: it has a ttl and no value")]
     [InlineData("{\"Cache\":{}}", "key Cache is ambiguous: it has no value")]
     [InlineData("{\"a\":\"\\ud800\"}", "a \\u escape is half of a surrogate pair")]
+    [InlineData("'': {dir: true, api: v4}", "api is v2 or v3, not v4")]
     [InlineData("- a", "it holds no object with keys and values")]
     [InlineData("a: 'x", "line ")]
     [InlineData("{\"a\": }", "line 1: ")]

@@ -137,12 +137,13 @@ public sealed class UndoCommandTests : ContinuousBackupTest
 
         // The first line of output comes between two transactions.
         using var output = new InterruptedWriter(() => leases.RevokeAsync(new LeaseRevokeRequest { ID = ending }).Wait());
-        using var console = new Terminal(Stream.Null, output, output);
+        using var errors = new StringWriter();
+        using var console = new Terminal(Stream.Null, output, errors);
         var exitCode = await Program.RunAsync(
             "netcdctl", ["--endpoints", member.Url, .. Netcdctl.TimeoutFlags, "undo", "k/", "--revision", "62", .. Backup], console,
             S3.Variables);
 
-        Assert.True(exitCode == 0, output.ToString());
+        Assert.True(exitCode == 0, $"{output}{errors}");
         Assert.Equal(("=1*", "=1*"), (await member.ListAsync("k/a"), await member.ListAsync("k/m69")));
         using var http = new HttpClient();
         Assert.Matches("\netcd_debugging_lease_renewed_total [1-9]", await http.GetStringAsync(new Uri($"{member.Url}/metrics")));
@@ -269,12 +270,12 @@ public sealed class UndoCommandTests : ContinuousBackupTest
         var copy = Folder.Child("stopped");
         await ChildProcess.RunAsync(Installed.Find("cp"), ["-r", Backup[1], copy], new Dictionary<string, string>());
         Backup = ["--backup-url", copy];
-        string[] undo = ["--endpoints", member.Url, "undo", "k", "--api", api, "--at", "0s"];
-        await SucceedAsync(undo);
+        string[] undo = ["--endpoints", member.Url, "undo", "k", "--api", api, "--at", "0s", .. Backup];
+        Assert.Equal(0, (await Netcdctl.RunLaterAsync(undo)).ExitCode);
         await member.V2.Keys.SetAsync("/k", "new");
         await member.PutAsync("k", "new");
 
-        var result = await RunAsync(undo);
+        var result = await Netcdctl.RunLaterAsync(undo);
 
         Assert.True(result.ExitCode == 1 && result.Errors.Contains("has later writes", StringComparison.Ordinal), result.ToString());
     }

@@ -127,7 +127,7 @@ public sealed class UndoSourceTests : IDisposable
         Assert.Equal("", await _cluster.ListProdAsync());
         Assert.Contains(
             "typo is neither in the cluster at revision 2, nor",
-            await _cluster.RunAsync(exitCode: 0, "undo", "typo", "--exact", "--revision", "2"), StringComparison.Ordinal);
+            await _cluster.RunAsync(exitCode: 1, "undo", "typo", "--exact", "--revision", "2"), StringComparison.Ordinal);
     }
 
     [Fact]

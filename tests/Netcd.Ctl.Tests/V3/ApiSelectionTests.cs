@@ -28,8 +28,8 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
     [InlineData("netcdctl edit /k", Both)]
     [InlineData("netcdctl copy /k", Both)]
     [InlineData("netcdctl bench", Both)]
-    [InlineData("netcdctl undo /k --revision 2 --backup-url none", Both)]
-    [InlineData("netcdctl archive changes /k --backup-url none", Both)]
+    [InlineData("netcdctl undo /k --revision 2 --backup-url none", "Error:  there is no backup at none.\n")] // The backup decides.
+    [InlineData("netcdctl archive changes /k --backup-url none", "Error:  there is no backup at none.\n")]
     [InlineData("netcdctl --password-file --hex get /k", Both)] // A value is no flag.
     [InlineData("netcdctl get /k -- --prefix", Both)]
     [InlineData("netcdctl --cacert= get /k", Both)] // netcdctl's v2 commands have this flag; those of etcdctl do not.
@@ -40,7 +40,7 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
     [InlineData("ETCDCTL_API=3 netcdctl -o simple get /k", "/k\nthree\n")]
     [InlineData("ETCDCTL_API=3 netcdctl --api 2 get /k", "two\n")]
     [InlineData("ETCDCTL_API=2 netcdctl get /k --api=v3", "/k\nthree\n")]
-    [InlineData("ETCDCTL_API=3 netcdctl --api 2 export /k", "{\n  \"\": \"two\"\n}\n")]
+    [InlineData("ETCDCTL_API=3 netcdctl --api 2 export /k", "{\n  \"\": {\n    \"api\": \"v2\",\n    \"value\": \"two\"\n  }\n}\n")]
     [InlineData("netcdctl del --api 3 /none", "0\n")]
     [InlineData("netcdctl del --api 2 /none", "Error:  only the v3 API can run this command line, so leave out --api 2\n")]
     [InlineData("netcdctl get --api 4 /k", "Error:  --api is 2 or 3, not 4\n")]

@@ -3,6 +3,7 @@ using System.Text;
 using System.Threading.Channels;
 using Netcd.Mvcc.Commands;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Reading;
 using Netcd.Server.Options;
 using Netcd.Server.Tests.Cluster;
 using Netcd.TestKit.Processes;
@@ -172,8 +173,7 @@ public sealed class BackupFaultTests : IDisposable
         Assert.Contains(
             "does not go back to", Assert.Throws<ArchiveException>(() => Find(new() { Time = expired })).Message, StringComparison.Ordinal);
 
-        ArchiveSpan Find(PointInTime moment) =>
-            moment.FindIn(moment.ChooseTimeline(run.Store, [.. run.Store.ListBases().GroupBy(static name => name.Chain.History)]));
+        ArchiveSpan Find(PointInTime moment) => moment.FindIn(new TimelineList(run.Store).Read(new TimelineChoice.AtThatTime(moment)));
     }
 
     [Fact]
@@ -208,8 +208,7 @@ public sealed class BackupFaultTests : IDisposable
         Assert.Equal(own, Choose(new()));
         Assert.Equal(own, Choose(new() { Time = duringDrill }));
 
-        ChainName Choose(PointInTime moment) =>
-            moment.ChooseTimeline(original.Store, [.. original.Store.ListBases().GroupBy(static name => name.Chain.History)])[0].Chain;
+        ChainName Choose(PointInTime moment) => new TimelineList(original.Store).Read(new TimelineChoice.AtThatTime(moment))[0].Chain;
     }
 
     [Fact]

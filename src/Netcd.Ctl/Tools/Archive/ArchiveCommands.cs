@@ -135,7 +135,7 @@ internal static class ArchiveCommands
     {
         try
         {
-            var span = session.ReadHistory()[0];
+            var span = session.OpenReader(ownTimeline: null, ArchiveSession.ScratchFolder).Coverage.Spans[0];
             session.Verify(span);
             var point = new KeptPointState(span.Bases[0], span, Fault: null);
             ResultPrinter.Print(call, $"kept point {point}; it restores as recorded", point.Write);

@@ -36,24 +36,26 @@ internal static class ArchiveFlags
     ];
 
     /// <summary>Returns the name of the kept point that a command is to use instead of a timeline; null for none.</summary>
-    public static string? KeptOf(Invocation call) =>
-        call.Flags.Find(Kept.Name) is not null && call.Flags.IsGiven(Kept.Name) ? call.Flags.Text(Kept.Name) : null;
+    public static string? KeptOf(Invocation call) => call.Flags.Has(Kept.Name) ? call.Flags.Text(Kept.Name) : null;
 
-    public static PointInTime PointInTimeOf(Invocation call) => PointInTime.Count(flag => call.Flags.IsGiven(flag.Name)) > 1
+    public static PointInTime PointInTimeOf(Invocation call) => PointInTime.Count(flag => call.Flags.Has(flag.Name)) > 1
         ? throw CommandException.Usage("give only one of --at, --revision and --v2-index")
         : new PointInTime
         {
             Time = TimeOf(call, "at"),
-            Revision = call.Flags.IsGiven("revision") ? (long)Math.Min(call.Flags.Unsigned("revision"), long.MaxValue) : null,
-            V2Index = call.Flags.IsGiven("v2-index") ? call.Flags.Unsigned("v2-index") : null,
+            Revision = RevisionOf(call, "revision"),
+            V2Index = call.Flags.Has("v2-index") ? call.Flags.Unsigned("v2-index") : null,
         };
+
+    public static long? RevisionOf(Invocation call, string flag) =>
+        call.Flags.Has(flag) ? (long)Math.Min(call.Flags.Unsigned(flag), long.MaxValue) : null;
 
     /// <summary>
     /// Parses a time, which must have a zone: a guess would restore another point in time. Null if the flag is not given.
     /// </summary>
     public static DateTimeOffset? TimeOf(Invocation call, string flag)
     {
-        if (!call.Flags.IsGiven(flag))
+        if (!call.Flags.Has(flag))
         {
             return null;
         }
@@ -62,7 +64,8 @@ internal static class ArchiveFlags
         return GoDuration.TryParse(text, out var ago) ? now - ago.Duration()
             : !DateTimeOffset.TryParseExact(
                 text.ToUpperInvariant(), TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-                ? throw CommandException.Usage($"--{flag} must be a time with a zone, such as 2026-03-01T12:00:00Z or 2026-03-01T13:00+01:00, or 10m")
+                ? throw CommandException.Usage(
+                    $"--{flag} must be a time with a zone, such as 2026-03-01T12:00:00Z or 2026-03-01T13:00+01:00, or 10m")
             : time > now.AddMinutes(1) ? throw CommandException.Usage($"--{flag} is in the future. Check its zone")
             : time;
     }

@@ -5,6 +5,7 @@ using Netcd.Disk.Objects;
 using Netcd.S3;
 using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Reading;
 using Netcd.Server.Options;
 
 namespace Netcd.Ctl.Tools.Archive;
@@ -16,24 +17,13 @@ internal sealed class ArchiveSession : IDisposable
     private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(10);
 
     private readonly Invocation _call;
+    private readonly ArchiveWaiter _waiter;
+    private readonly TimelineList _timelines;
 
-    private ArchiveSession(Invocation call, ArchiveStore store)
-    {
-        _call = call;
-        Store = store;
-    }
+    private ArchiveSession(Invocation call, ArchiveStore store, ArchiveWaiter waiter) =>
+        (_call, _waiter, _timelines) = (call, waiter, new TimelineList(store));
 
-    public ArchiveStore Store { get; }
-
-    /// <summary>The timeline that is meant among several: that of the cluster which the command writes to. Null if unknown.</summary>
-    public string? OwnTimeline { get; set; }
-
-    /// <summary>The kept point that <c>--kept</c> names; null without that flag.</summary>
-    public ArchiveSpan? Kept => field ??= ArchiveFlags.KeptOf(_call) is not { } name ? null
-        : KeptPoints is [var point, ..] ? ArchiveSpan.ReadKept(Store, point)
-        : Store.ListKept().Where(other => other.KeptAs == name).ToList() is [{ Chain.TimelineId: var timeline }, ..]
-            ? throw CommandException.Usage($"the kept point {name} is of history {timeline}. Leave out --history")
-        : throw NoKeptPoint(name);
+    public ArchiveStore Store => _timelines.Archive;
 
     /// <summary>The kept points that <c>--history</c> and <c>--kept</c> select, oldest first.</summary>
     public IReadOnlyList<BaseName> KeptPoints => field ??=
@@ -48,21 +38,15 @@ internal sealed class ArchiveSession : IDisposable
     public static string ScratchFolder => Path.GetTempPath();
 
     /// <summary>The bases of every timeline, oldest timeline first.</summary>
-    public IReadOnlyList<IGrouping<string, BaseName>> AllTimelines => field ??=
-        [.. Store.ListBases().GroupBy(static name => name.Chain.TimelineId)];
+    public IReadOnlyList<IGrouping<string, BaseName>> AllTimelines => _timelines.All;
 
     /// <summary>Those that <c>--history</c> selects; at least one.</summary>
-    public IReadOnlyList<IGrouping<string, BaseName>> Timelines => AllTimelines.Count == 0
-        ? throw CommandException.Usage(DescribeAbsence())
-        : _call.Flags.Text("history") is not { Length: > 0 } wanted ? AllTimelines
-        : AllTimelines.Where(timeline => timeline.Key.Equals(wanted, StringComparison.OrdinalIgnoreCase)).ToList() is [_] found ? found
-        : throw CommandException.Usage(
-            $"the backup has no history {wanted}, but {string.Join(", ", AllTimelines.Select(static one => one.Key))}");
+    public IReadOnlyList<IGrouping<string, BaseName>> Timelines => AllTimelines.Count == 0 ? throw CommandException.Usage(DescribeAbsence())
+        : NamesTimeline ? [_timelines.Find(_call.Flags.Text("history"))]
+        : AllTimelines;
 
     /// <summary>Those of them that nobody has dismissed, unless that leaves none.</summary>
-    private IReadOnlyList<IGrouping<string, BaseName>> Candidates => field ??= Timelines is [_] ? Timelines
-        : Timelines.ExceptBy(new LeftTimelines(Store).ListDismissed(), static one => one.Key).ToList() is [_, ..] kept ? kept
-        : Timelines;
+    private IReadOnlyList<IGrouping<string, BaseName>> Candidates => Timelines is [_] only ? only : _timelines.Candidates;
 
     /// <summary>Runs a command on the backup that the flags name, and reports what cannot be read as its error.</summary>
     public static async Task<int> RunAsync(Invocation call, Func<ArchiveSession, Task<int>> run)
@@ -79,7 +63,8 @@ internal sealed class ArchiveSession : IDisposable
         {
             var options = IncludesDeleted(call) ? OptionsOf(call).WithDeleted() : OptionsOf(call);
             var waiter = new ArchiveWaiter(call.Console, call.Clock);
-            using var session = new ArchiveSession(call, ArchiveStore.Open(options.ForReading(RetryTimeout, waiter.Pause)));
+            var store = ArchiveStore.Open(options.ForReading(RetryTimeout, waiter.Pause), call.Clock);
+            using var session = new ArchiveSession(call, store, waiter);
             return await run(session);
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
@@ -91,16 +76,17 @@ internal sealed class ArchiveSession : IDisposable
         }
     }
 
-    public static CommandException NoKeptPoint(string name) =>
-        CommandException.Usage($"the backup has no kept point \"{name}\"; \"netcdctl archive list\" shows those that it has");
-
-    /// <summary>Reads the kept point or the timeline that is meant. The newest may be of a cluster that has lost its data.</summary>
-    public IReadOnlyList<ArchiveSpan> ReadHistory() => Kept is { } kept ? [kept]
-        : (Timelines.FirstOrDefault(timeline => timeline.Key == OwnTimeline) ?? (Candidates is [var only] ? only : null)) is { } bases
-        ? ArchiveSpan.Read(Store, bases)
-        : throw CommandException.Usage(
-            $"several clusters have written there. Choose with --history {string.Join(" or ", Timelines.Select(static one => one.Key))}; "
-            + "\"netcdctl archive list\" shows their times");
+    /// <summary>Returns a reader of the kept point or the timeline that the flags name.</summary>
+    /// <param name="ownTimeline">The one that is meant among several: that of the command's cluster. Null if unknown.</param>
+    /// <param name="scratch">A path on a disk with space for the v3 data.</param>
+    public PastReader OpenReader(string? ownTimeline, string scratch)
+    {
+        var named = NamesTimeline ? _call.Flags.Text("history") : null;
+        TimelineChoice choice = ArchiveFlags.KeptOf(_call) is { } kept
+            ? new TimelineChoice.Kept(kept, named, ArchiveFlags.PointInTimeOf(_call))
+            : Timelines is [var only] ? new TimelineChoice.Named(only.Key) : new TimelineChoice.TheOnlyOne(ownTimeline);
+        return new(_timelines, choice, scratch) { CountReads = () => CountReads(), Pause = _waiter.Pause };
+    }
 
     /// <summary>Reads each timeline that may be meant. Only the newest must be readable: the others may have a former key.</summary>
     public IEnumerable<IReadOnlyList<ArchiveSpan>> ReadCandidates() => Candidates.SkipLast(1)
@@ -126,12 +112,6 @@ internal sealed class ArchiveSession : IDisposable
 
     public string DescribeAbsence() => $"there is no backup at {_call.Flags.Text("backup-url")}{DescribeDeleted()}"
         + (Store.ListKept().Count > 0 ? ". It has only kept points, which \"netcdctl archive list\" shows" : "");
-
-    public ArchiveReplay Replay(ArchiveSpan span, PointInTime pointInTime, string near)
-    {
-        var (onRead, onBase) = CountReads();
-        return ArchiveReplay.Open(Store, span, pointInTime, near, onRead, onBase);
-    }
 
     /// <summary>Restores each base of a span and every write after it, and returns the number of writes.</summary>
     public long Verify(ArchiveSpan span)

@@ -2,6 +2,7 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Printing;
 using Netcd.Server.Backup.Keeping;
+using Netcd.Server.Backup.Reading;
 
 namespace Netcd.Ctl.Tools.Archive;
 
@@ -36,7 +37,7 @@ internal static class DeleteCommand
             call,
             KeptPointState.ReadAll(session) is [var point, ..] ? $"the kept point {point}"
             : points.ListObjects(name).Count > 0 ? $"the incomplete kept point {name}"
-            : throw ArchiveSession.NoKeptPoint(name));
+            : throw TimelineList.NoKeptPoint(name));
         points.Delete(name);
         ResultPrinter.Print(call, $"Deleted the kept point {name}.", json => json.WriteString("kept", name));
         return ExitCode.Success;

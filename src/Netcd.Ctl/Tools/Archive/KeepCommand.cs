@@ -38,17 +38,15 @@ internal static class KeepCommand
         }
 
         // Who keeps a point before an upgrade relies on its being today's.
-        var timeline = session.ReadHistory();
-        var span = pointInTime.FindVouchedIn(session.Store, timeline);
-        var state = new BackupState(timeline, Heartbeat.Read(session.Store, span), Verification: null, [], call.Clock.GetUtcNow());
-        if (!pointInTime.IsChosen && !state.IsCurrent)
+        var reader = session.OpenReader(ownTimeline: null, ArchiveSession.ScratchFolder);
+        if (!pointInTime.IsChosen && reader.Coverage is { IsCurrent: false, End: var end })
         {
             throw CommandException.Usage(
-                $"the backup is not current: it is complete only until {state.End}. To keep that moment, give --at {state.End.TimeText}");
+                $"the backup is not current: it is complete only until {end}. To keep that moment, give --at {end.TimeText}");
         }
 
-        using var replay = session.Replay(span, pointInTime, ArchiveSession.ScratchFolder);
-        var kept = KeptPointState.Read(session.Store, points.Add(name, span, replay));
+        using var state = reader.Open(pointInTime, cluster: null);
+        var kept = KeptPointState.Read(session.Store, points.Add(name, state.Span, state.Replay));
         if (kept.Fault is { } fault)
         {
             throw fault;

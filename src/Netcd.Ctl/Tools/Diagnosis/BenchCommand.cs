@@ -75,22 +75,15 @@ internal static class BenchCommand
         call.Console.Errors.WriteLine("Note: This measures v3. Its writes count toward the quota until a compaction. For v2, use --api 2.");
         try
         {
-            try
-            {
-                await MeasureAllAsync(
-                    call, folder, interrupted,
-                    ("writes", key => keys.PutAsync(new() { Key = ByteString.CopyFromUtf8(key), Value = bytes })),
-                    ("reads", key => keys.RangeAsync(new() { Key = ByteString.CopyFromUtf8(key), Serializable = true })),
-                    ("quorum reads", key => keys.RangeAsync(new() { Key = ByteString.CopyFromUtf8(key) })));
-            }
-            finally
-            {
-                await keys.DeleteAsync(new() { Key = own.Key, RangeEnd = own.End }, CancellationToken.None);
-            }
+            await MeasureAllAsync(
+                call, folder, interrupted,
+                ("writes", key => keys.PutAsync(new() { Key = ByteString.CopyFromUtf8(key), Value = bytes })),
+                ("reads", key => keys.RangeAsync(new() { Key = ByteString.CopyFromUtf8(key), Serializable = true })),
+                ("quorum reads", key => keys.RangeAsync(new() { Key = ByteString.CopyFromUtf8(key) })));
         }
-        catch (NetcdV3Exception problem)
+        finally
         {
-            throw V3Clients.ErrorOf(problem);
+            await keys.DeleteAsync(new() { Key = own.Key, RangeEnd = own.End }, CancellationToken.None);
         }
     }
 

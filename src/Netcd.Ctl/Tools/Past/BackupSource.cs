@@ -1,90 +1,108 @@
 using Google.Protobuf;
-using Netcd.Client.V3;
+using Netcd.Client;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Tools.Archive;
-using Netcd.Ctl.Tools.Undo;
 using Netcd.Mvcc;
+using Netcd.Mvcc.Records;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Reading;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Tree;
 using KeyRange = Netcd.Mvcc.Requests.KeyRange;
 
 namespace Netcd.Ctl.Tools.Past;
 
 /// <summary>A continuous backup. Each point in time takes a replay from the base before it, and a period begins at a base.</summary>
-internal sealed class BackupSource(ArchiveSession session, NetcdV3Client? client) : PastSource
+/// <param name="call">The invocation.</param>
+/// <param name="session">The backup.</param>
+/// <param name="asksCluster">Whether the command has a cluster, whose timeline is then meant.</param>
+/// <remarks>The first read says what the backup covers, so that no command can leave that out.</remarks>
+internal sealed class BackupSource(Invocation call, ArchiveSession session, bool asksCluster) : PastSource
 {
-    private const int PageKeys = 1000;
-
     private readonly List<long> _periodStarts = [];
-    private IReadOnlyList<ArchiveSpan> _spans = [];
-    private ArchiveSpan? _span;
-    private ArchiveReplay? _replay;
+    private string? _ownTimeline;
+    private PastState? _state;
+    private bool _hasNoted;
 
     public override string Name => IsCurrent ? "the backup" : "the kept point";
 
-    public override bool IsCurrent => session.Kept is null;
+    public override bool IsCurrent => ArchiveFlags.KeptOf(call) is null;
 
-    private ArchiveSpan Span => _span ?? throw new InvalidOperationException("The backup is at no point in time.");
+    public Coverage Coverage => Reader.Coverage;
 
-    private ArchiveReplay Replay => _replay ?? throw new InvalidOperationException("The backup is at no point in time.");
+    public PastState State => _state ?? throw new InvalidOperationException("The backup is at no point in time.");
 
-    public override async Task OpenAsync(UndoReport? report)
+    private PastReader Reader => field ??= session.OpenReader(_ownTimeline, ArchiveSession.ScratchFolder);
+
+    public override async Task OpenAsync(Action<string>? note)
     {
-        if (client is not null)
+        try
         {
-            using var guest = V3Clients.OpenV2AsGuest(client);
-            await UndoChecks.ChooseTimelineAsync(session, guest, report);
+            using var guest = asksCluster ? V2Session.OpenAsGuest(call) : null;
+            _ownTimeline = guest is null ? null : (await guest.Client.Statistics.GetNetcdInfoAsync())?.BackupHistory;
+        }
+        catch (NetcdException)
+        {
+            // The port serves only gRPC, so the user is asked for --history.
         }
 
-        _spans = session.ReadHistory();
-        Oldest = PastPoint.Of(_spans[0].First);
+        Oldest = PastPoint.Of(Coverage.Start);
     }
 
-    public override async Task RequireOwnAsync(NetcdV3Client cluster, byte[] prefix, UndoReport report)
-    {
-        if (!await UndoOrigin.IsOwnV3Async(session, Span, Replay.V3Store, cluster, prefix))
-        {
-            UndoChecks.RefuseOtherCluster(report, Span);
-        }
-    }
+    /// <summary>Clusters that were started with the same flags have the same ID, so the timeline comes first.</summary>
+    public bool IsWrittenBy(string? clusterId) => _ownTimeline is not { } own ? clusterId == $"{State.Span.Chain.Cluster:x}"
+        : Coverage.KeptAs is not null ? Coverage.TimelineId == own
+        : session.AllTimelines.Any(timeline => timeline.Key == own); // Any other of them was chosen with --history.
 
-    public override Task MoveToAsync(PointInTime pointInTime, long? clusterRevision)
+    public override Task MoveToAsync(PointInTime pointInTime, ClusterPosition? cluster)
     {
-        var span = clusterRevision is null
-            ? pointInTime.FindVouchedIn(session.Store, _spans)
-            : UndoChecks.FindSpan(session, pointInTime, end => clusterRevision > end.Revision);
-        Open(span, pointInTime);
+        Open(Reader.FindSpan(pointInTime, cluster is null ? null : cluster with { TimelineId = _ownTimeline }), pointInTime);
         return Task.CompletedTask;
     }
 
     /// <summary>A replay that has passed the point still has it, unless the cluster has compacted it.</summary>
-    public override Task MoveToAsync(PastPoint point)
+    public override async Task MoveToAsync(PastPoint point)
     {
-        if (IsInNextPeriod(point))
+        var pointInTime = new PointInTime { Revision = point.Revision };
+        for (var movesOn = IsInNextPeriod(point); movesOn;)
         {
-            while (Replay.MoveNext(new PointInTime { Revision = point.Revision }))
-            {
-                // It applies one write.
-            }
+            movesOn = State.Replay.MoveNext(pointInTime);
         }
 
-        if (_replay?.V3Store is not { } store || point.Revision < store.CompactedRevision || point.Revision > store.CurrentRevision)
+        if (_state?.Replay.V3Store is not { } store || point.Revision < store.CompactedRevision || point.Revision > store.CurrentRevision)
         {
-            var pointInTime = new PointInTime { Revision = point.Revision };
-            Open(pointInTime.FindIn(_spans), pointInTime);
+            await MoveToAsync(pointInTime, cluster: null);
         }
 
-        return base.MoveToAsync(point);
+        Point = point;
     }
 
     public override Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys) => Task.FromResult(Read(keys));
 
+    public override IAsyncEnumerable<KeyValue> StreamAsync(KeySelection keys) => Read(keys).ToAsyncEnumerable();
+
+    public override StoreNode? ReadV2(byte[] key)
+    {
+        NoteCoverage(EtcdApi.V2);
+        return State.FindV2(key);
+    }
+
+    public override IReadOnlyList<EtcdApi> ListApis(V3KeyRange range) =>
+    [
+        .. State.FindV2(V2KeyOf(range)) is { } node && (!node.Path.Equals(KeySpaces.Client) || node.Children.Any())
+            ? [EtcdApi.V2]
+            : (EtcdApi[])[],
+        .. Count(range) > 0 ? [EtcdApi.V3] : (EtcdApi[])[],
+    ];
+
     /// <summary>The replay goes on, and passes each change. Only a gap in the backup takes a second base, and all values.</summary>
     public override Task<List<KeyDifference>> CompareWithAsync(KeySelection keys, PointInTime later)
     {
-        var span = later.FindVouchedIn(session.Store, _spans);
-        if (span.First != Span.First)
+        var span = Reader.FindSpan(later, cluster: null);
+        if (span.First != State.Span.First || span.Last != State.Span.Last) // It has grown if the reader has waited.
         {
             var old = Read(keys).ToList();
             Open(span, later);
@@ -92,79 +110,132 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client? client
         }
 
         var changed = new Dictionary<ByteString, KeyDifference>();
-        foreach (var change in ReplayedChange.Read(Replay, keys, Point.Revision, later).Select(static change => change.ReadValues()))
+        foreach (var change in ReadChanges(keys, later))
         {
             var before = changed.TryGetValue(change.Pair.Key, out var earlier) ? earlier.Before : change.Previous;
             changed[change.Pair.Key] = new(change.Pair.Key, before, change.IsDeletion ? null : change.Pair);
         }
 
-        Point = PastPoint.Of(Replay.Point);
+        Point = PastPoint.Of(State.Point);
         return Task.FromResult(KeyDifference.Between(
             changed.Values.Select(static one => one.Before).OfType<KeyValue>(),
             changed.Values.Select(static one => one.After).OfType<KeyValue>()));
     }
 
-    public override long? Count(V3KeyRange range) => (Replay.V3Store.Range(
-        new(new KeyRange(range.Key.Memory, range.End.Memory)) { CountOnly = true, Revision = Point.Revision }) as V3Result.Found)?.Count;
+    public override long? Count(V3KeyRange range) =>
+        (State.Replay.V3Store.Range(new(RangeOf(range)) { CountOnly = true, Revision = Point.Revision }) as V3Result.Found)?.Count;
 
-    public override long? TtlOf(long lease) => Replay.V3Store.Leases.TryFind(lease, out var old) ? old.TtlSeconds : 1;
+    public override long? TtlOf(long lease) => State.Replay.V3Store.Leases.TryFind(lease, out var old) ? old.TtlSeconds : 1;
 
     public override Task ReadLaterAsync(KeySelection keys, Func<PastChange, bool> visit)
     {
-        var later = _spans.Where(span => span.First.Revision > Span.Last.Revision).ToList();
-        var goesOn = VisitAll(Point.Revision);
-        foreach (var span in later.TakeWhile(_ => goesOn))
+        var later = new Queue<ArchiveSpan>(Coverage.Spans.Where(span => span.First.Revision > State.Span.Last.Revision));
+        while (ReadChanges(keys, new PointInTime()).All(visit) && later.TryDequeue(out var span))
         {
             Open(span, new PointInTime { Revision = 0 });
-            goesOn = VisitAll(Point.Revision);
         }
 
         return Task.CompletedTask;
-
-        bool VisitAll(long after) => ReplayedChange.Read(Replay, keys, after, new PointInTime()).All(change => visit(change.ReadValues()));
     }
 
     public override IAsyncEnumerable<PastPoint> ReadPeriodsAsync(
         KeySelection keys, Action<PastChange> visit, Func<DateTimeOffset, DateTimeOffset> neededSince) =>
         ReadPeriods(keys, visit, neededSince).ToAsyncEnumerable();
 
+    /// <summary>Keys come and go within a period, so no point in time can decide the API. Unless one is asked for, it lists both.</summary>
+    public override Task<IReadOnlyList<string>> ListChangesAsync(PastRequest request, KeySelection keys, Action<PastChange> visit)
+    {
+        _state?.Dispose();
+        _state = null;
+        var range = request.Api == EtcdApi.V2 ? (KeyRange?)null : RangeOf(keys.Range);
+        var lacks = Reader.ListChanges(range, request.Api == EtcdApi.V3 ? null : V2KeyOf(keys.Range), request.Period, replayed =>
+        {
+            if (ChangeOf(replayed, keys) is not { } change)
+            {
+                return false;
+            }
+
+            NoteCoverage(request.Api);
+            visit(change);
+            return true;
+        });
+        NoteCoverage(request.Api);
+        return Task.FromResult(lacks);
+    }
+
     public override void Dispose()
     {
-        _replay?.Dispose();
+        _state?.Dispose();
         base.Dispose();
+    }
+
+    private static KeyRange RangeOf(V3KeyRange range) => new(range.Key.Memory, range.End.Memory);
+
+    /// <summary>The range of all keys starts at a zero byte.</summary>
+    private static byte[] V2KeyOf(V3KeyRange range) => range.Key.Span is [0] ? [] : range.Key.ToByteArray();
+
+    /// <summary>Reads the values that are needed. Returns null for a v3 key that is not selected.</summary>
+    private static PastChange? ChangeOf(ReplayedChange replayed, KeySelection keys)
+    {
+        var before = PastPoint.Of(replayed.Before);
+        var change = replayed switch
+        {
+            ReplayedChange.OfV3 v3 => !keys.Contains(v3.Record.Key) ? null
+                : new PastChange(before, PairOf(v3.Record, keys), v3.Previous is { } old ? PairOf(old, keys) : null),
+            ReplayedChange.OfV2 v2 => new PastChange(
+                before, V2PairOf(v2.Node, v2.Previous), v2.Previous is null ? null : V2PairOf(v2.Previous, deleted: null))
+            { Api = EtcdApi.V2 },
+        };
+        return change is null ? null : change with { After = PastPoint.Of(replayed.State.Point), User = replayed.State.Replay.User };
+
+        static KeyValue V2PairOf(StoreNode? node, StoreNode? deleted) => new()
+        {
+            Key = ByteString.CopyFrom((node ?? deleted).GetValueOrDefault().Path.Span[KeySpaces.Client.Span.Length..]),
+            Value = UnsafeByteOperations.UnsafeWrap(node?.Value),
+            Version = node is null ? 0 : 1,
+        };
+    }
+
+    private static KeyValue PairOf(KeyRecord record, KeySelection keys)
+    {
+        var pair = keys.WithoutValue(record.Header) ?? KeyValue.Parser.ParseFrom(record.ReadStored());
+        pair.ModRevision = record.Revision.Main; // A tombstone stores none.
+        return pair;
+    }
+
+    private void NoteCoverage(EtcdApi? api)
+    {
+        if (!_hasNoted)
+        {
+            _hasNoted = true;
+            call.Console.Errors.WriteLine($"Note: this reads the {(api is null ? "v2 and v3" : $"v{(int)api}")} keys of {Coverage}."
+                + (IsCurrent && session.Timelines.Count > 1 ? " For another timeline, give --history." : ""));
+            call.Console.Errors.Flush();
+        }
     }
 
     private IEnumerable<KeyValue> Read(KeySelection keys)
     {
-        var (store, revision) = (Replay.V3Store, Point.Revision);
-        return (keys.Names?.Select(static name => V3KeyRange.Of(name)) ?? [keys.Range])
-            .SelectMany(range => Read(store, keys with { Range = range }, revision));
+        NoteCoverage(EtcdApi.V3);
+        var (state, revision) = (State, Point.Revision);
+        return
+            from range in keys.Names?.Select(static name => V3KeyRange.Of(name)) ?? [keys.Range]
+            from record in state.ReadKeys(RangeOf(range), revision, last => keys.After(ByteString.CopyFrom(last)).Memory)
+            where keys.Contains(record.Key)
+            select PairOf(record, keys);
     }
 
-    private static IEnumerable<KeyValue> Read(MvccReader store, KeySelection keys, long revision)
+    private IEnumerable<PastChange> ReadChanges(KeySelection keys, PointInTime until)
     {
-        for (var from = keys.Range.Key.Memory; ;)
-        {
-            var page = (V3Result.Found)store.Range(
-                new(new KeyRange(from, keys.Range.End.Memory)) { Limit = PageKeys, Revision = revision });
-            foreach (var record in page.Keys.Where(record => keys.Contains(record.Key)))
-            {
-                yield return keys.WithoutValue(record.Header) ?? KeyValue.Parser.ParseFrom(record.ReadStored());
-            }
-
-            if (!page.HasMore)
-            {
-                yield break;
-            }
-
-            from = keys.After(ByteString.CopyFrom(page.Keys[^1].Key)).Memory;
-        }
+        NoteCoverage(EtcdApi.V3);
+        return State.ReadChanges(RangeOf(keys.Range), v2Key: null, Point.Revision, until).Select(one => ChangeOf(one, keys))
+            .OfType<PastChange>();
     }
 
     private IEnumerable<PastPoint> ReadPeriods(
         KeySelection keys, Action<PastChange> visit, Func<DateTimeOffset, DateTimeOffset> neededSince)
     {
-        foreach (var span in _spans.Reverse())
+        foreach (var span in Coverage.Spans.Reverse())
         {
             var until = new PointInTime();
             var end = span.Last.Time;
@@ -179,12 +250,12 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client? client
 
                 var start = Point;
                 _periodStarts.Add(start.Revision);
-                foreach (var change in ReplayedChange.Read(Replay, keys, start.Revision, until))
+                foreach (var change in ReadChanges(keys, until))
                 {
-                    visit(change.ReadValues());
+                    visit(change);
                 }
 
-                Point = PastPoint.Of(Replay.Point);
+                Point = PastPoint.Of(State.Point);
                 until = new PointInTime { Revision = start.Revision };
                 end = start.Time ?? end;
                 yield return start;
@@ -193,7 +264,7 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client? client
     }
 
     /// <summary>Whether the replay stands at the start of the period that has a point, so that no base need be loaded again.</summary>
-    private bool IsInNextPeriod(PastPoint point) => _replay?.V3Store.CurrentRevision is { } current && point.Revision <= Span.Last.Revision
+    private bool IsInNextPeriod(PastPoint point) => _state?.Point.Revision is { } current && point.Revision <= State.Span.Last.Revision
         && _periodStarts.Contains(current) && !_periodStarts.Exists(start => start > current && start < point.Revision);
 
     /// <summary>Returns false for a damaged base, whose writes also follow the base before it.</summary>
@@ -212,10 +283,9 @@ internal sealed class BackupSource(ArchiveSession session, NetcdV3Client? client
 
     private void Open(ArchiveSpan span, PointInTime pointInTime)
     {
-        _replay?.Dispose();
-        _replay = null; // Two would take twice the disk.
-        _replay = session.Replay(span, pointInTime, ArchiveSession.ScratchFolder);
-        _span = span;
-        Point = PastPoint.Of(_replay.Point);
+        _state?.Dispose();
+        _state = null; // Two would take twice the disk.
+        _state = Reader.Replay(span, pointInTime);
+        Point = PastPoint.Of(_state.Point);
     }
 }

@@ -6,7 +6,6 @@ using Netcd.Client.V3.Watching;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Output.Progress;
 using Netcd.Ctl.Tools.Archive;
-using Netcd.Ctl.Tools.Undo;
 using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Past;
@@ -25,7 +24,7 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
     private const int PageKeysMax = 4096;
 
     private readonly TemporarySnapshot _snapshot = new(console);
-    private UndoReport? _report;
+    private Action<string>? _note;
     private bool _usesSnapshot;
 
     public override string Name => "the cluster";
@@ -33,9 +32,9 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
     public override string OtherSources => Oldest.Revision == 1 ? ""
         : ". Older revisions are compacted. Give --snapshot with a file that was saved earlier, or --backup-url of a continuous backup";
 
-    public override async Task OpenAsync(UndoReport? report)
+    public override async Task OpenAsync(Action<string>? note)
     {
-        _report = report;
+        _note = note;
         LastRevision = (await client.Keys.RangeAsync(new() { Key = readable, CountOnly = true })).Header.Revision;
         var oldest = LastRevision;
         for (var compacted = 0L; compacted + 1 < oldest;)
@@ -45,32 +44,16 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
         }
 
         Oldest = PastPoint.Of(oldest);
-        report?.Note($"Note: this reads the cluster's old revisions, {oldest} to {LastRevision}, which a compaction may take at any time; "
+        note?.Invoke($"Note: this reads the cluster's old revisions, {oldest} to {LastRevision}, which a compaction may take at any time; "
             + "under Kubernetes after five to ten minutes. Save them first with \"netcdctl snapshot save undo.db\". "
             + "Then --snapshot undo.db works after a compaction too.");
     }
-
-    public override Task RequireOwnAsync(NetcdV3Client cluster, byte[] prefix, UndoReport report) => Task.CompletedTask;
 
     public override async Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys)
     {
         try
         {
-            if (keys.NeedsValue is not null || keys.Names is not null)
-            {
-                return await ReadSomeAsync(keys);
-            }
-
-            var pairs = new List<KeyValue>();
-            foreach (var range in keys.Filter is null ? [keys.Range] : await FindRangesAsync(keys))
-            {
-                await foreach (var page in ReadPagesAsync(range))
-                {
-                    pairs.AddRange(page.Kvs);
-                }
-            }
-
-            return pairs;
+            return keys is { NeedsValue: null, Names: null } ? await StreamAsync(keys).ToListAsync() : await ReadSomeAsync(keys);
         }
         catch (NetcdV3Exception refused) when (refused.Message == V3Errors.Compacted)
         {
@@ -78,13 +61,25 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
         }
     }
 
+    public override async IAsyncEnumerable<KeyValue> StreamAsync(KeySelection keys)
+    {
+        foreach (var range in keys.Filter is null ? [keys.Range] : await FindRangesAsync(keys))
+        {
+            var pages = client.Keys.RangePagesAsync(new() { Key = range.Key, RangeEnd = range.End, Revision = Point.Revision });
+            await foreach (var pair in pages.ShowProgress(console.Progress, "reading the old keys").SelectMany(static page => page.Kvs))
+            {
+                yield return pair;
+            }
+        }
+    }
+
     /// <summary>Reads only the values whose revisions differ. Only within one history do equal revisions mean equal values.</summary>
     public override async Task<List<KeyDifference>> CompareWithAsync(KeySelection keys, PointInTime later)
     {
         var start = Point;
-        await MoveToAsync(later, clusterRevision: null);
+        await MoveToAsync(later, cluster: null);
         var end = Point;
-        var revisions = (await ReadAsync(keys with { NeedsValue = static _ => false }))
+        var revisions = (await ReadAsync(keys.WithoutValues()))
             .ToDictionary(static pair => pair.Key, static pair => pair.ModRevision);
         await MoveToAsync(start);
         var before = (await ReadAsync(keys with { NeedsValue = HasChanged })).Where(HasChanged).ToList();
@@ -121,7 +116,7 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
         if (!_usesSnapshot)
         {
             _usesSnapshot = true;
-            _report?.Note($"Note: a watch of {LastRevision - Point.Revision} old revisions could stall an etcd member or fill its memory, "
+            _note?.Invoke($"Note: a watch of {LastRevision - Point.Revision} old revisions could stall an etcd member or fill its memory, "
                 + $"so this reads them from a temporary snapshot in {SingleLine.Escape(ArchiveSession.ScratchFolder)}.");
         }
 
@@ -280,8 +275,4 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
             request.Limit = request.Key.Span.StartsWith(last.Key.Span) ? Math.Min(4 * request.Limit, PageKeysMax) : PageKeysMin;
         }
     }
-
-    private IAsyncEnumerable<RangeResponse> ReadPagesAsync(V3KeyRange range) => client.Keys
-        .RangePagesAsync(new() { Key = range.Key, RangeEnd = range.End, Revision = Point.Revision })
-        .ShowProgress(console.Progress, "reading the old keys");
 }

@@ -22,6 +22,8 @@ internal sealed record KeySelection(V3KeyRange Range, Func<ReadOnlySpan<byte>, b
     /// <summary>Gets a key without its value, and returns whether to read that. Null to read all values.</summary>
     public Func<KeyValue, bool>? NeedsValue { get; init; }
 
+    public KeySelection WithoutValues() => this with { NeedsValue = static _ => false };
+
     public static KeySelection Of(V3KeyRange range) => new(range, Filter: null);
 
     public static KeySelection Of(IEnumerable<ByteString> keys)

@@ -1,4 +1,5 @@
 using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
 
 namespace Netcd.Ctl.Tools.Past;
 
@@ -8,5 +9,14 @@ namespace Netcd.Ctl.Tools.Past;
 /// <param name="Previous">The key before; null if it did not exist.</param>
 internal sealed record PastChange(PastPoint Before, KeyValue Pair, KeyValue? Previous)
 {
+    /// <summary>The point in time that it has led to.</summary>
+    public PastPoint After { get => field ?? PastPoint.Of(Pair.ModRevision); init; }
+
+    /// <summary>Of a v2 key, the pairs have only the name and the value.</summary>
+    public EtcdApi Api { get; init; } = EtcdApi.V3;
+
+    /// <summary>The v3 user who has made it; empty if unknown.</summary>
+    public string User { get; init; } = "";
+
     public bool IsDeletion => Pair.Version == 0;
 }

@@ -2,7 +2,7 @@ using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Past;
 
-/// <summary>A point in time in any source of an undo.</summary>
+/// <summary>A point in time in any source.</summary>
 /// <param name="Revision">Its v3 revision.</param>
 /// <param name="Archived">The same with its time, which only a backup has.</param>
 internal sealed record PastPoint(long Revision, ArchivePoint? Archived)

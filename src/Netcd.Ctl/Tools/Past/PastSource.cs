@@ -5,15 +5,13 @@ using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Archive;
-using Netcd.Ctl.Tools.Recovery;
-using Netcd.Ctl.Tools.Undo;
-using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Reading;
+using Netcd.Store.V2.Tree;
 
 namespace Netcd.Ctl.Tools.Past;
 
-/// <summary>Where old v3 keys come from: a continuous backup, a snapshot file, or the cluster. It is at one point in time.</summary>
+/// <summary>Where old keys come from: a continuous backup, a snapshot file, or the cluster. It is at one point in time.</summary>
 internal abstract class PastSource : IDisposable
 {
     /// <summary>Such as "the backup".</summary>
@@ -33,61 +31,15 @@ internal abstract class PastSource : IDisposable
     /// <summary>The newest revision of a snapshot file, or of the cluster when the command began.</summary>
     public long LastRevision { get; protected set; }
 
-    /// <summary>Runs a command on the source that the flags name, and reports what cannot be read as its error.</summary>
-    /// <remarks>The cluster may be null if the flags <see cref="NamesCopy">name a copy</see>.</remarks>
-    public static async Task<int> RunAsync(Invocation call, NetcdV3Client? cluster, byte[] prefix, Func<PastSource, Task<int>> run)
-    {
-        if (NamesBackup(call))
-        {
-            return await ArchiveSession.RunAsync(call, session => UseAsync(new BackupSource(session, cluster)));
-        }
-
-        try
-        {
-            return await UseAsync(!call.Flags.IsGiven("snapshot")
-                ? new ClusterSource(cluster!, V3KeyRange.Prefix(prefix).Key, call.Console)
-                : call.Flags.Text("snapshot") is { Length: > 0 } path
-                    ? new SnapshotSource(path, call.Flags.Switch("skip-hash-check"), SourceDirectory.FilesFor(call.Console))
-                : throw CommandException.Usage("--snapshot needs a file from \"netcdctl snapshot save\""));
-        }
-        catch (Exception problem) when (DataCopy.IsDataError(problem))
-        {
-            throw new CommandException(ExitCode.BadArguments, $"Error:  {problem.Message}");
-        }
-
-        async Task<int> UseAsync(PastSource source)
-        {
-            using (source)
-            {
-                return await run(source);
-            }
-        }
-    }
-
-    /// <summary>An empty URL, as from an unset variable, must not choose another source.</summary>
-    public static bool NamesBackup(Invocation call) => ArchiveFlags.Source.Append(ArchiveFlags.Kept)
-        .FirstOrDefault(flag => call.Flags.Find(flag.Name) is not null && call.Flags.IsGiven(flag.Name)) switch
-    {
-        null => false,
-        var flag when call.Flags.IsGiven("snapshot") => throw CommandException.Usage($"--snapshot cannot be combined with --{flag.Name}"),
-        _ => true,
-    };
-
-    /// <summary>Whether the flags name a backup or a snapshot file, which are read without a cluster.</summary>
-    public static bool NamesCopy(Invocation call) => NamesBackup(call) || call.Flags.IsGiven("snapshot");
-
     /// <summary>Finds out which revisions it has. Call it first.</summary>
-    /// <param name="report">Gets the notes for an undo. Null for a command that only reads the keys of a point in time.</param>
-    public abstract Task OpenAsync(UndoReport? report);
-
-    /// <summary>Refuses a cluster that the source does not come from. Call it at a point in time.</summary>
-    public abstract Task RequireOwnAsync(NetcdV3Client cluster, byte[] prefix, UndoReport report);
+    /// <param name="note">Gets what it covers. Null for a command that only reads a point in time. A backup always says it.</param>
+    public abstract Task OpenAsync(Action<string>? note);
 
     /// <summary>Goes to what the user has asked for; to the end if that is nothing.</summary>
     /// <param name="pointInTime">What the flags say.</param>
-    /// <param name="clusterRevision">The cluster's revision when the command began. A backup may lag behind it. Null if unknown.</param>
+    /// <param name="cluster">Where the cluster stood when the command began. A backup may lag behind it. Null if unknown.</param>
     /// <exception cref="CommandException">The source lacks it.</exception>
-    public virtual Task MoveToAsync(PointInTime pointInTime, long? clusterRevision)
+    public virtual Task MoveToAsync(PointInTime pointInTime, ClusterPosition? cluster)
     {
         if (pointInTime.Time is not null || pointInTime.V2Index is not null)
         {
@@ -112,6 +64,15 @@ internal abstract class PastSource : IDisposable
 
     /// <summary>Returns keys in order. No compaction can take them any more, and they can be enumerated until the next move.</summary>
     public abstract Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys);
+
+    /// <summary>The same for a caller that keeps no key, so that the values need not fit into memory. A compaction may end it.</summary>
+    public abstract IAsyncEnumerable<KeyValue> StreamAsync(KeySelection keys);
+
+    /// <summary>Returns a v2 key or directory; null if it does not exist. Only a backup has any.</summary>
+    public virtual StoreNode? ReadV2(byte[] key) => null;
+
+    /// <summary>Returns the APIs that have keys in a range, if it has more than v3. For v2, that is the first key or directory.</summary>
+    public virtual IReadOnlyList<EtcdApi> ListApis(V3KeyRange range) => [];
 
     /// <summary>Returns the keys that differ at a later point in time, and goes there.</summary>
     public abstract Task<List<KeyDifference>> CompareWithAsync(KeySelection keys, PointInTime later);
@@ -157,17 +118,30 @@ internal abstract class PastSource : IDisposable
     public virtual async IAsyncEnumerable<PastPoint> ReadPeriodsAsync(
         KeySelection keys, Action<PastChange> visit, Func<DateTimeOffset, DateTimeOffset> neededSince)
     {
+        await ListAllAsync(keys, visit);
+        await MoveToAsync(PastPoint.Of(LastRevision));
+        yield return Oldest;
+    }
+
+    /// <summary>Visits the changes that a request asks for. Returns a sentence for each part of its period that is missing.</summary>
+    /// <exception cref="IOException">There is no change, but a part is missing; or the period goes beyond the end.</exception>
+    public virtual async Task<IReadOnlyList<string>> ListChangesAsync(PastRequest request, KeySelection keys, Action<PastChange> visit)
+    {
+        await ListAllAsync(keys, visit);
+        return [];
+    }
+
+    public virtual void Dispose()
+    {
+    }
+
+    private async Task ListAllAsync(KeySelection keys, Action<PastChange> visit)
+    {
         await MoveToAsync(Oldest);
         await ReadLaterAsync(keys, change =>
         {
             visit(change);
             return true;
         });
-        await MoveToAsync(PastPoint.Of(LastRevision));
-        yield return Oldest;
-    }
-
-    public virtual void Dispose()
-    {
     }
 }

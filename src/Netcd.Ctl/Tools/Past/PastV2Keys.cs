@@ -1,13 +1,7 @@
 using Google.Protobuf;
 using Netcd.Client.V3.Messages;
-using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Printing;
-using Netcd.Ctl.Tools.Archive;
 using Netcd.Ctl.Tools.Subtrees;
-using Netcd.Ctl.Tools.Undo.Keys;
-using Netcd.Server.Backup.Archive;
 using Netcd.Store.V2.Tree;
 
 namespace Netcd.Ctl.Tools.Past;
@@ -15,19 +9,20 @@ namespace Netcd.Ctl.Tools.Past;
 /// <summary>The v2 keys of a point in time, which only a continuous backup has.</summary>
 internal static class PastV2Keys
 {
-    /// <summary>Reads a key or a directory as a listing of the cluster would have returned it, without hidden keys.</summary>
-    public static (PastPoint Point, IReadOnlyList<SubtreeEntry> Entries) Read(ArchiveSession session, PointInTime pointInTime, string top)
+    /// <summary>Reads a key or a directory as a listing of the cluster would have returned it.</summary>
+    /// <param name="source">Is at the point in time.</param>
+    /// <param name="top">The key or directory.</param>
+    /// <param name="time">The time that was asked for, if any. A key gets the TTL that it had left then.</param>
+    /// <param name="withHidden">Whether to add the hidden keys, which a listing omits.</param>
+    public static IReadOnlyList<SubtreeEntry> List(PastSource source, string top, DateTimeOffset? time, bool withHidden)
     {
-        var span = pointInTime.FindVouchedIn(session.Store, session.ReadHistory());
-        using var replay = session.Replay(span, pointInTime, ArchiveSession.ScratchFolder);
-        var nowNs = (pointInTime.Time ?? replay.Point.Time).ToUnixTimeMilliseconds() * 1_000_000;
+        var nowNs = (time ?? source.Point.Time).GetValueOrDefault().ToUnixTimeMilliseconds() * 1_000_000;
         var entries = new List<SubtreeEntry>();
-        var pending = new Stack<(string Path, StoreNode Node)>(
-            replay.V2Store.Peek(V2Undo.PathOf(ArgumentBytes.Encode(top))) is { } root ? [("", root)] : []);
+        var pending = new Stack<(string Path, StoreNode Node)>(source.ReadV2(ArgumentBytes.Encode(top)) is { } root ? [("", root)] : []);
         while (pending.TryPop(out var next))
         {
             var (path, node) = next;
-            var children = node.Children.Where(static child => child.Path.Name is not [(byte)'_', ..]).ToList();
+            var children = node.Children.Where(child => withHidden || child.Path.Name is not [(byte)'_', ..]).ToList();
             children.ForEach(child => pending.Push(($"{path}/{ArgumentBytes.Decode(child.Path.Name)}".TrimStart('/'), child)));
             if (children is [] || node.ExpirationNs != 0)
             {
@@ -37,34 +32,29 @@ internal static class PastV2Keys
             }
         }
 
-        return (PastPoint.Of(replay.Point), [.. entries.OrderBy(static entry => entry.Path, StringComparer.Ordinal)]);
+        return [.. entries.OrderBy(static entry => entry.Path, StringComparer.Ordinal)];
     }
 
-    /// <summary>Returns the entries that have values, with their whole keys.</summary>
-    public static IEnumerable<KeyValue> PairsOf(string top, IEnumerable<SubtreeEntry> entries) =>
-        entries.Where(static entry => !entry.IsDirectory).Select(entry => new KeyValue
-        {
-            Key = ByteString.CopyFrom(ArgumentBytes.Encode($"{top.TrimEnd('/')}/{entry.Path}".TrimEnd('/'))),
-            Value = ByteString.CopyFrom(ArgumentBytes.Encode(entry.Value ?? "")),
-        });
-
-    /// <summary>The v2 command <c>get</c>, with the flags of a backup.</summary>
-    public static Task<int> GetAsync(Invocation call) => ArchiveSession.RunAsync(call, session =>
+    /// <summary>Compares two listings. A TTL counts as a lease, and the name of a directory ends with a slash.</summary>
+    public static List<KeyDifference> Compare(string top, IReadOnlyList<SubtreeEntry> before, IReadOnlyList<SubtreeEntry> after)
     {
-        var key = V2KeyInvocation.KeyOf(call);
-        var (point, entries) = Read(session, ArchiveFlags.PointInTimeOf(call), key);
-        var value = entries switch
+        var directories = before.Concat(after).Where(static entry => entry.IsDirectory).Select(KeyOf).ToHashSet();
+        return KeyDifference.Between(PairsOf(before), PairsOf(after));
+
+        // A listing has a permanent directory only while it is empty, so one that the other side lists may be implied here.
+        IEnumerable<KeyValue> PairsOf(IReadOnlyList<SubtreeEntry> entries) => entries
+            .Select(entry => PairOf(KeyOf(entry), entry.Value, entry.TimeToLive))
+            .Concat(entries.SelectMany(entry => V2Paths.ParentsOf(KeyOf(entry)).Append("")).Select(static path => $"{path}/")
+                .Where(directories.Contains).Select(static path => PairOf(path, value: null, ttl: null)))
+            .DistinctBy(static pair => pair.Key);
+
+        string KeyOf(SubtreeEntry entry) => $"{top.TrimEnd('/')}/{entry.Path}".TrimEnd('/') + (entry.IsDirectory ? "/" : "");
+
+        static KeyValue PairOf(string key, string? value, long? ttl) => new()
         {
-            [] => throw new CommandException(ExitCode.ServerError, $"There is no key {SingleLine.Escape(key)} at {point}."),
-            [{ Path: "", Value: { } text }] => RawText.Printable(text),
-            _ => throw new CommandException(ExitCode.BadArguments, $"{SingleLine.Escape(key)}: is a directory"),
+            Key = ByteString.CopyFrom(ArgumentBytes.Encode(key)),
+            Value = ByteString.CopyFrom(ArgumentBytes.Encode(value ?? "")),
+            Lease = ttl ?? 0,
         };
-        var shown = call.Console.IsOutputTerminal ? string.Join('\n', value.Split('\n').Select(SingleLine.Escape)) : value;
-        ResultPrinter.Print(call, shown, json =>
-        {
-            json.WriteString("key", RawText.Printable(key));
-            json.WriteString("value", value);
-        });
-        return Task.FromResult(ExitCode.Success);
-    });
+    }
 }

@@ -1,11 +1,9 @@
 using System.Buffers.Binary;
 using System.Text;
 using Google.Protobuf;
-using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Undo;
 using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Mvcc;
@@ -25,6 +23,11 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
 {
     private const int SliceBytes = 16 * 1024 * 1024;
 
+    /// <summary>A stream reads each larger value by a lookup of its own. Smaller ones take no more memory than their keys.</summary>
+    private const int StreamedValueBytes = 512;
+
+    private static readonly KeySelection Names = KeySelection.Of(V3KeyRange.All).WithoutValues();
+
     private readonly SavedSnapshot _file = SavedSnapshot.Open(path, files);
     private Task _hashCheck = Task.CompletedTask;
 
@@ -34,12 +37,14 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
 
     public override string OtherSources => ". For an earlier point in time, give an older file, or --backup-url of a continuous backup";
 
+    public string Path => path;
+
     private MvccStore LeaseStore => field ??= StoredBuckets.Load(_file.Database.Buckets, [MvccBuckets.Leases]);
 
-    public override Task OpenAsync(UndoReport? report)
+    public override Task OpenAsync(Action<string>? note)
     {
-        Open(hashesBesideRead: report is null);
-        report?.Note($"Note: the snapshot has the revisions {Oldest.Revision} to {LastRevision}, without their times. "
+        Open(hashesBesideRead: note is null);
+        note?.Invoke($"Note: the snapshot has the revisions {Oldest.Revision} to {LastRevision}, without their times. "
             + "What was written or deleted after it is unknown.");
         return Task.CompletedTask;
     }
@@ -78,39 +83,29 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
         }
     }
 
-    /// <summary>The file does not name its cluster. But what the cluster had at the file's last revision must be in it.</summary>
-    /// <remarks>The members come last, since clusters that were started with the same flags have the same IDs.</remarks>
-    public override async Task RequireOwnAsync(NetcdV3Client cluster, byte[] prefix, UndoReport report)
+    public bool HasMember(ulong id)
     {
-        var sample = await UndoOrigin.SampleAsync(cluster, prefix, revisionMax: 0, LastRevision) is { Count: > 0 } then
-            ? then
-            : (await UndoOrigin.SampleAsync(cluster, prefix, revisionMax: 0)).FindAll(pair => pair.CreateRevision <= LastRevision);
-        var old = sample.FindAll(pair => pair.ModRevision <= LastRevision);
-        var names = sample.Select(static pair => pair.Key).ToHashSet();
-        var saved = Read(new KeySelection(V3KeyRange.All, key => names.Contains(ByteString.CopyFrom(key))), LastRevision);
-        var isOwn = old.Count > 0
-            ? UndoOrigin.AreShared(old.ConvertAll(saved.Contains))
-            : sample.TrueForAll(pair => saved.Exists(one => one.Key == pair.Key && one.CreateRevision == pair.CreateRevision))
-                && await HasMemberAsync(cluster, prefix);
-        if (!isOwn)
-        {
-            report.Refuse(
-                ExitCode.BadArguments,
-                $"the cluster at the endpoints shows no sign that {SingleLine.Escape(path)} comes from it. Check --endpoints and "
-                    + "--snapshot. If both are meant, add --other-cluster.");
-        }
+        var members = new HashSet<string>();
+        _file.Database.Buckets.FirstOrDefault(static bucket => bucket.Name == "members")
+            ?.Read((key, _) => members.Add(Encoding.ASCII.GetString(key)));
+        return members.Contains($"{id:x}");
     }
 
     public override Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys) =>
-        Task.FromResult<IEnumerable<KeyValue>>(Read(keys, Point.Revision));
+        Task.FromResult<IEnumerable<KeyValue>>(Read(keys, Point.Revision, int.MaxValue));
+
+    public override IAsyncEnumerable<KeyValue> StreamAsync(KeySelection keys) => Read(keys, Point.Revision, StreamedValueBytes)
+        .Select(pair => pair.Value.IsEmpty ? ReadValue(pair) : pair).ToAsyncEnumerable();
+
+    public List<KeyValue> ReadAtEnd(KeySelection keys) => Read(keys, LastRevision, int.MaxValue);
 
     /// <summary>Reads the changes between the two points, and then what those keys had before. Together, that is one pass.</summary>
     public override async Task<List<KeyDifference>> CompareWithAsync(KeySelection keys, PointInTime later)
     {
         var (start, changed) = (Point.Revision, new HashSet<ByteString>());
-        await MoveToAsync(later, clusterRevision: null);
+        await MoveToAsync(later, cluster: null);
         var after = Replay(keys, start, Point.Revision, change => changed.Add(change.Pair.Key));
-        return KeyDifference.Between(changed.Count == 0 ? [] : Read(KeySelection.Of(changed), start), after.Values);
+        return KeyDifference.Between(changed.Count == 0 ? [] : Read(KeySelection.Of(changed), start, int.MaxValue), after.Values);
     }
 
     public override Task<ByteString?> FindFirstAsync(IReadOnlyList<ByteString> keys)
@@ -148,18 +143,30 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
         base.Dispose();
     }
 
-    private List<KeyValue> Read(KeySelection keys, long revision)
+    private KeyValue ReadValue(KeyValue name)
     {
-        var pairs = Replay(keys, after: 0, revision, static _ => { }).Values.ToList();
+        var pair = name;
+        ReadChanges(name.ModRevision - 1, name.ModRevision, sliceBytes: 1, (position, stored) => pair =
+            StoredChange.RevisionOf(position) == name.ModRevision && KeyValueFields.Read(stored).Key.SequenceEqual(name.Key.Span)
+                ? KeyValue.Parser.ParseFrom(stored)
+                : pair);
+        return pair;
+    }
+
+    /// <summary>Leaves out the values that are larger than a limit.</summary>
+    private List<KeyValue> Read(KeySelection keys, long revision, int valueBytesMax)
+    {
+        var pairs = Replay(keys, after: 0, revision, static _ => { }, valueBytesMax).Values.ToList();
         pairs.Sort(static (left, right) => left.Key.Span.SequenceCompareTo(right.Key.Span));
         return pairs;
     }
 
     /// <summary>Visits the changes between two revisions, and returns those of their keys that exist at the end.</summary>
-    private Dictionary<ByteString, KeyValue> Replay(KeySelection keys, long after, long until, Action<PastChange> visit)
+    private Dictionary<ByteString, KeyValue> Replay(
+        KeySelection keys, long after, long until, Action<PastChange> visit, int valueBytesMax = int.MaxValue)
     {
         var pairs = new Dictionary<ByteString, KeyValue>();
-        ReadChanges(after, until, (position, stored) =>
+        ReadChanges(after, until, SliceBytes, (position, stored) =>
         {
             var revision = StoredChange.RevisionOf(position);
             var fields = KeyValueFields.Read(stored);
@@ -168,7 +175,7 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
                 return;
             }
 
-            var pair = keys.WithoutValue(fields) ?? KeyValue.Parser.ParseFrom(stored);
+            var pair = (fields.Value.Length > valueBytesMax ? Names : keys).WithoutValue(fields) ?? KeyValue.Parser.ParseFrom(stored);
             pair.ModRevision = revision; // A tombstone stores none.
             pairs.Remove(pair.Key, out var previous);
             var change = new PastChange(PastPoint.Of(revision - 1), pair, previous);
@@ -183,7 +190,7 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
     }
 
     /// <summary>Reads slices of the bucket of keys, from after one revision until it has passed another.</summary>
-    private void ReadChanges(long after, long until, PairVisitor visit)
+    private void ReadChanges(long after, long until, int sliceBytes, PairVisitor visit)
     {
         var (last, lastBytes) = (new byte[byte.MaxValue], sizeof(long));
         BinaryPrimitives.WriteInt64BigEndian(last, after + 1); // A position is longer, so it follows its revision alone.
@@ -194,7 +201,7 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
         };
         ReportDamage(() =>
         {
-            while (!_file.Database.ReadSlice(MvccBuckets.Keys, last[..lastBytes], SliceBytes, note)
+            while (!_file.Database.ReadSlice(MvccBuckets.Keys, last[..lastBytes], sliceBytes, note)
                 && BinaryPrimitives.ReadInt64BigEndian(last) <= until)
             {
                 // It has read one slice.
@@ -220,15 +227,4 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
             throw;
         }
     }
-
-    private async Task<bool> HasMemberAsync(NetcdV3Client cluster, byte[] prefix)
-    {
-        var members = new HashSet<string>();
-        ReadBucket("members", (id, _) => members.Add(Encoding.ASCII.GetString(id)));
-        var header = (await cluster.Keys.RangeAsync(new() { Key = V3KeyRange.Prefix(prefix).Key, CountOnly = true })).Header;
-        return members.Contains($"{header.MemberId:x}");
-    }
-
-    private void ReadBucket(string name, PairVisitor visit) =>
-        _file.Database.Buckets.FirstOrDefault(bucket => bucket.Name == name)?.Read(visit);
 }

@@ -1,11 +1,10 @@
+using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Archive;
 using Netcd.Ctl.Tools.Past;
-using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.Tools.Subtrees;
 using Netcd.Server.Backup.Archive;
 
@@ -40,67 +39,44 @@ internal static class DiffCommand
     private static async Task<int> RunAsync(Invocation call)
     {
         var prefix = ArgumentBytes.Encode(call.Argument(index: 0, "a key or a prefix is required"));
-        var later = new PointInTime
-        {
-            Time = ArchiveFlags.TimeOf(call, "to-at"),
-            Revision = call.Flags.IsGiven("to-revision") ? (long)Math.Min(call.Flags.Unsigned("to-revision"), long.MaxValue) : null,
-        };
-        RequireFittingFlags(call, later);
-        var needsCluster = !SecondPoint.AreGiven(call) || !PastSource.NamesCopy(call);
-        call = PastFlags.ChooseApi(needsCluster ? await UndoFlags.ChooseApiAsync(call, CommandSubject.BackupKeys) : call);
-        if (UndoFlags.IsV2(call))
-        {
-            return await CompareV2Async(call, later);
-        }
-
-        using var cluster = needsCluster ? V3Clients.Open(call) : null;
-        try
-        {
-            return await PastFlags.ReadAsync(
-                call, cluster, prefix, ArchiveFlags.PointInTimeOf(call), source => CompareAsync(call, source, cluster, prefix, later));
-        }
-        catch (NetcdV3Exception problem)
-        {
-            throw V3Clients.ErrorOf(problem);
-        }
-    }
-
-    private static void RequireFittingFlags(Invocation call, PointInTime later)
-    {
-        if (!ArchiveFlags.PointInTimeOf(call).IsChosen && !call.Flags.IsGiven("snapshot") && ArchiveFlags.KeptOf(call) is null)
-        {
-            throw CommandException.Usage(
-                "give the point in time with --at, --revision or --snapshot; \"netcdctl archive changes\" helps to find it");
-        }
-
-        if (later is { Time: not null, Revision: not null })
-        {
-            throw CommandException.Usage("give only one of --to-at and --to-revision");
-        }
-
-        if (call.Flags.IsGiven("to-snapshot") && (call.Flags.Text("to-snapshot") == "" || UndoFlags.IsV2(call)))
-        {
-            throw CommandException.Usage("--to-snapshot needs a file from \"netcdctl snapshot save\", which has only v3 keys");
-        }
-    }
-
-    private static async Task<int> CompareAsync(
-        Invocation call, PastSource source, NetcdV3Client? cluster, byte[] prefix, PointInTime later)
-    {
         var range = call.Flags.Switch("exact") ? V3KeyRange.Of(prefix) : V3KeyRange.Prefix(prefix);
-        var start = source.Point;
-        using PastSource? other = call.Flags.Text("to-snapshot") is { Length: > 0 } path
-            ? new SnapshotSource(path, call.Flags.Switch("skip-hash-check"), SourceDirectory.FilesFor(call.Console))
-            : later.IsChosen || source is ClusterSource ? null
-            : new ClusterSource(cluster!, range.Key, call.Console); // Without a second point, there is one.
+        var request = PastRequest.Parse(call);
+        request.RequirePoint();
+        var options = SecondPoint.AreGiven(call) && request.NamesCopy ? null : V2Session.OptionsOf(call);
+        using var cluster = options is null ? null : V3Clients.Open(options);
+        return await request.ReadAsync(cluster, prefix, async source =>
+            (request.FindApi(source, range) ?? await FindLaterApiAsync(request, source, range)) == EtcdApi.V2
+                ? await CompareV2Async(request, source, options)
+                : await CompareV3Async(request, source, cluster, range));
+    }
+
+    /// <summary>The keys may have been created after the first point in time.</summary>
+    private static async Task<EtcdApi?> FindLaterApiAsync(PastRequest request, PastSource source, V3KeyRange range)
+    {
+        if (!request.Later.IsChosen)
+        {
+            return await ApiChoice.ChooseAsync(request.Call);
+        }
+
+        await source.MoveToAsync(request.Later, cluster: null);
+        var api = request.FindApi(source, range);
+        await source.MoveToAsync(request.Point, cluster: null);
+        return api;
+    }
+
+    private static async Task<int> CompareV3Async(PastRequest request, PastSource source, NetcdV3Client? cluster, V3KeyRange range)
+    {
+        var (call, start, later) = (request.Call, source.Point, request.Later);
+        using var other = request.OpenSnapshot("to-snapshot") ?? (later.IsChosen || source is ClusterSource ? null
+            : new ClusterSource(cluster!, range.Key, call.Console)); // Without a second point, there is one.
         if (other is null)
         {
             RequireOrder(start, later);
         }
         else
         {
-            await other.OpenAsync(report: null);
-            await other.MoveToAsync(later, clusterRevision: null);
+            await other.OpenAsync(note: null);
+            await other.MoveToAsync(later, cluster: null);
         }
 
         // A restored cluster, or another one, uses the same revisions for other writes. So two sources are compared by all values.
@@ -108,44 +84,44 @@ internal static class DiffCommand
         var differences = other is null
             ? await source.CompareWithAsync(keys.Selection, later)
             : KeyDifference.Between(await source.ReadAsync(keys.Selection), await other.ReadAsync(keys.Selection));
-        var second = other ?? source;
-        await RequireObjectsAsync(keys, differences, second);
+
+        // A mistyped name must not pass for a key without a change. Such a key exists on both sides.
+        var (second, changed) = (other ?? source, differences.ConvertAll(static one => one.Key));
+        var unchanged = keys.FindAbsent(changed) is null ? [] : await second.ReadAsync(keys.Selection.WithoutValues());
         var end = second is ClusterSource && !later.IsChosen ? "now" : $"at {second.Point}";
-        return new DiffPrinter(call, keys, $"at {start}", end).Print(differences);
+        return keys.FindAbsent(changed.Concat(unchanged.Select(static pair => pair.Key))) is { } absent
+            ? throw CommandException.Usage($"there is no {absent} at either point in time. {keys.NameAdvice}")
+            : new DiffPrinter(call, keys, $"at {start}", end).Print(differences);
     }
 
-    /// <summary>A mistyped name must not pass for an object without a change. Such an object exists on both sides.</summary>
-    private static async Task RequireObjectsAsync(PastKeys keys, List<KeyDifference> differences, PastSource second)
+    private static async Task<int> CompareV2Async(PastRequest request, PastSource source, NetcdClientOptions? cluster)
     {
-        var found = differences.ConvertAll(static one => one.Key);
-        if (keys.FindAbsent(found) is not null)
-        {
-            found.AddRange((await second.ReadAsync(keys.Selection with { NeedsValue = static _ => false })).Select(static one => one.Key));
-            if (keys.FindAbsent(found) is { } absent)
-            {
-                throw CommandException.Usage($"there is no {absent} at either point in time. {PastKeys.NameAdvice}");
-            }
-        }
-    }
-
-    private static Task<int> CompareV2Async(Invocation call, PointInTime later) => ArchiveSession.RunAsync(call, async session =>
-    {
+        var (call, start, later) = (request.Call, source.Point, request.Later);
         var top = V2KeyInvocation.KeyOf(call);
-        var (start, before) = PastV2Keys.Read(session, ArchiveFlags.PointInTimeOf(call), top);
         RequireOrder(start, later);
-        var (end, after) = later.IsChosen ? PastV2Keys.Read(session, later, top) : (null, await ReadClusterAsync());
-        var differences = KeyDifference.Between(PastV2Keys.PairsOf(top, before), PastV2Keys.PairsOf(top, after));
-        var keys = new PastKeys(KeySelection.Of(V3KeyRange.All), Registry: null);
-        return new DiffPrinter(call, keys, $"at {start}", end is null ? "now" : $"at {end}")
-            .Print(differences.FindAll(one => !call.Flags.Switch("exact") || one.Key.ToStringUtf8() == top));
-
-        async Task<IReadOnlyList<SubtreeEntry>> ReadClusterAsync()
+        var before = PastV2Keys.List(source, top, request.Point.Time, withHidden: cluster is null);
+        IReadOnlyList<SubtreeEntry> after;
+        if (cluster is null)
         {
-            using var cluster = await V2Session.OpenAsync(call);
-            using var subtree = Subtree.In(cluster, top);
-            return await subtree.ReadAsync(call, cluster.TimeoutToken);
+            await source.MoveToAsync(later, cluster: null);
+            after = PastV2Keys.List(source, top, later.Time, withHidden: true);
         }
-    });
+        else
+        {
+            using var session = await V2Session.OpenAsync(call, cluster);
+            using var subtree = Subtree.In(session, top);
+            after = await subtree.ReadAsync(call, session.TimeoutToken);
+            call.Console.Errors.WriteLine("Note: the cluster lists no hidden keys, so only two points in time compare those.");
+        }
+
+        var keys = new PastKeys(KeySelection.Of(V3KeyRange.All), Registry: null);
+        return before.Count + after.Count == 0
+            ? throw CommandException.Usage("there is no such v2 key at either point in time. Check the name, --api and the point in time")
+            : call.Flags.Switch("exact") && before.Concat(after).All(static entry => entry.Path != "" || entry.IsDirectory)
+            ? throw CommandException.Usage($"--exact takes one key, and {SingleLine.Escape(top)} is a directory. Leave out --exact")
+            : new DiffPrinter(call, keys, $"at {start}", cluster is null ? $"at {source.Point}" : "now").Print(
+                PastV2Keys.Compare(top, before, after).FindAll(one => !call.Flags.Switch("exact") || one.Key.ToStringUtf8() == top));
+    }
 
     private static void RequireOrder(PastPoint start, PointInTime later)
     {

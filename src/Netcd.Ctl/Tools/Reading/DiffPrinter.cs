@@ -41,7 +41,7 @@ internal sealed class DiffPrinter(Invocation call, PastKeys keys, string then, s
     private bool Print(KeyDifference change)
     {
         var diff = new ValueDiff(call, change.Key.ToStringUtf8(), change.Before?.Value.Memory, change.After?.Value.Memory);
-        if (diff.IsEmpty)
+        if (diff.IsEmpty && !change.ChangesExpiry)
         {
             return false;
         }
@@ -60,7 +60,9 @@ internal sealed class DiffPrinter(Invocation call, PastKeys keys, string then, s
         else
         {
             string[] header = [$"--- {name}, {Absent(change.Before)}{then}", $"+++ {name}, {Absent(change.After)}{later}"];
-            UnifiedDiff.Print(call.Console, header.Concat(diff.ToLines()), indent: "");
+            string[] expiry = !change.ChangesExpiry ? []
+                : [change.After?.Lease == 0 ? "\\ It has lost its lease or TTL" : "\\ It has got a lease or a TTL, and will expire"];
+            UnifiedDiff.Print(call.Console, header.Concat(diff.IsEmpty ? [] : diff.ToLines()).Concat(expiry), indent: "");
         }
 
         return true;
@@ -72,6 +74,11 @@ internal sealed class DiffPrinter(Invocation call, PastKeys keys, string then, s
     {
         json.WriteString("change", type);
         json.WriteString("key", RawText.Printable(ArgumentBytes.Decode(change.Key.Span)));
+        if (change.ChangesExpiry)
+        {
+            json.WriteBoolean("expires", change.After?.Lease != 0);
+        }
+
         if (found is { } one)
         {
             json.WriteString("kind", RawText.Printable(one.Kind));

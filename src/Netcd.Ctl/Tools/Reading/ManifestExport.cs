@@ -23,7 +23,7 @@ internal sealed class ManifestExport(Invocation call, PastKeys keys, PastSource 
 
     public async Task<int> WriteAsync(List<KeyValue> pairs, string top)
     {
-        var stored = pairs.ConvertAll(pair => new StoredObject(keys.Identify(pair.Key, decoded: null) ?? default, pair));
+        var stored = pairs.Select(pair => new StoredObject(keys.Identify(pair.Key, decoded: null) ?? default, pair));
         _madeEndpoints.UnionWith(
             stored.Where(static one => one.HasSelector).Select(static service => service.Key with { Resource = ObjectKey.Endpoints }));
 
@@ -41,7 +41,8 @@ internal sealed class ManifestExport(Invocation call, PastKeys keys, PastSource 
         }
 
         NoteLeftOut();
-        await ExportCommand.WriteAsync(call, _file.ToYaml(), Pluralizer.Of(_file.Count, $"object of {top} is", $"objects of {top} are"));
+        await ExportFile.WriteAsync(
+            call, _file.ToYaml().ToAsyncEnumerable(), () => Pluralizer.Of(_file.Count, $"object of {top} is", $"objects of {top} are"));
         call.Console.Output.Flush();
         foreach (var line in _advice.Lines.Concat(_file.ExplainApply(call.Arguments.ElementAtOrDefault(1))))
         {
@@ -92,7 +93,7 @@ internal sealed class ManifestExport(Invocation call, PastKeys keys, PastSource 
             return;
         }
 
-        var manifest = ApplyManifest.Of(decoded, volume => _file.Contains(new(ObjectKey.Volumes, Namespace: "", volume)));
+        var manifest = ManifestOf(decoded);
         if (manifest.UnknownFields is [var field, ..])
         {
             Report($"{name}: it would lose {field}, whose name this netcdctl does not know");
@@ -101,13 +102,17 @@ internal sealed class ManifestExport(Invocation call, PastKeys keys, PastSource 
 
         var path = stored.Pair.Key.ToStringUtf8();
         var registry = keys.Registry ?? new RegistryKeys(path[..^key.ToString().Length]);
-        _file.Add(key, manifest);
+        var value = stored.Pair.Value.Memory;
+        _file.Add(key, manifest.IsLarge, () => ManifestOf(new EncodedValue(value).Decode(out _)!).Yaml); // It was decoded before.
         _advice.Add(stored, decoded, registry, _file);
         if (key.IsCustom && key.Resource != ObjectKey.Definitions)
         {
             _neededDefinitions.Add(registry.Encode(key.Definition));
         }
     }
+
+    private ApplyManifest ManifestOf(KubernetesObject decoded) =>
+        ApplyManifest.Of(decoded, volume => _file.Contains(new(ObjectKey.Volumes, Namespace: "", volume)));
 
     private void NoteLeftOut()
     {

@@ -1,5 +1,4 @@
 using Netcd.Ctl.Tools.Kubernetes;
-using Netcd.Kubernetes.Showing;
 using Netcd.Server.Repair;
 
 namespace Netcd.Ctl.Tools.Reading;
@@ -10,7 +9,7 @@ internal sealed class ManifestFile
     /// <summary>kubectl looks up all kinds before it applies the first object, so the part above this line must be applied alone.</summary>
     private const string EndOfDefinitions = "# End of the definitions";
 
-    private readonly List<(ObjectKey Key, ApplyManifest Manifest)> _objects = [];
+    private readonly List<(ObjectKey Key, bool IsLarge, Func<string> ToYaml)> _objects = [];
     private readonly HashSet<ObjectKey> _keys = [];
 
     private enum Stage
@@ -37,19 +36,20 @@ internal sealed class ManifestFile
 
     private bool NeedsDefinitionsFirst => _keys.Any(key => key.IsCustom && _keys.Contains(key.Definition));
 
-    public void Add(ObjectKey key, ApplyManifest manifest)
+    /// <summary>The YAML is made when it is written, since it takes several times the memory of the stored object.</summary>
+    public void Add(ObjectKey key, bool isLarge, Func<string> toYaml)
     {
-        _objects.Add((key, manifest));
+        _objects.Add((key, isLarge, toYaml));
         _keys.Add(key);
     }
 
     public bool Contains(ObjectKey key) => _keys.Contains(key);
 
-    public string ToYaml()
+    public IEnumerable<string> ToYaml()
     {
         var ordered = _objects.OrderBy(static one => StageOf(one.Key)).ToList();
         var last = NeedsDefinitionsFirst ? ordered.FindLastIndex(static one => StageOf(one.Key) == Stage.Definition) : -1;
-        return string.Join("---\n", ordered.Select((one, place) => one.Manifest.Yaml + (place == last ? $"{EndOfDefinitions}\n" : "")));
+        return ordered.Select((one, place) => (place > 0 ? "---\n" : "") + one.ToYaml() + (place == last ? $"{EndOfDefinitions}\n" : ""));
     }
 
     /// <summary>Yields nothing if a plain <c>kubectl apply</c> will do.</summary>
@@ -57,7 +57,7 @@ internal sealed class ManifestFile
     public IEnumerable<string> ExplainApply(string? path)
     {
         // A controller creates the default account of a new namespace, perhaps between kubectl's read and its write.
-        var needsServerSide = _objects.Exists(static one => one.Manifest.IsLarge || one.Key is ("serviceaccounts", _, "default"));
+        var needsServerSide = _objects.Exists(static one => one.IsLarge || one.Key is ("serviceaccounts", _, "default"));
         var file = path is null or "-" ? "FILE" : DamageAdvice.Quote(path);
         var apply = needsServerSide ? "kubectl apply --server-side --force-conflicts" : "kubectl apply";
         if (NeedsDefinitionsFirst)

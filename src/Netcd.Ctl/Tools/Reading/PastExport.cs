@@ -4,7 +4,6 @@ using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Archive;
 using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Ctl.Tools.Past;
 using Netcd.Ctl.Tools.Subtrees;
@@ -22,95 +21,83 @@ internal static class PastExport
 
     public static async Task<int> RunAsync(Invocation call)
     {
-        call = PastFlags.ChooseApi(call);
-        if (UndoFlags.IsV2(call))
-        {
-            return await (call.Flags.Switch("manifests")
-                ? throw CommandException.Usage("--manifests cannot be combined with --api v2")
-                : ArchiveSession.RunAsync(call, session => ExportV2Async(call, session)));
-        }
-
+        var request = PastRequest.Parse(call);
         var directory = call.Argument(index: 0, "key required");
         var prefix = ArgumentBytes.Encode(V3Subtree.PrefixOf(directory));
-        using var cluster = PastSource.NamesCopy(call) ? null : V3Clients.Open(call);
-        try
-        {
-            return await PastFlags.ReadAsync(call, cluster, prefix, ArchiveFlags.PointInTimeOf(call), async source =>
-            {
-                var keys = await PastKeys.OfAsync(call, V3KeyRange.Prefix(prefix), source);
-                var pairs = (await source.ReadAsync(keys.Selection)).ToList();
-                if (pairs is [] && call.Flags.Switch("manifests") && directory != "")
-                {
-                    var one = V3KeyRange.Of(ArgumentBytes.Encode(directory));
-                    pairs.AddRange(await source.ReadAsync(KeySelection.Of(one)));
-                    keys = keys with { Argument = one.Key };
-                }
-
-                var top = $"{V3Subtree.NameOf(V3Subtree.PrefixOf(directory))} at {source.Point}";
-                if (keys.FindAbsent(pairs.Select(static pair => pair.Key)) is { } absent)
-                {
-                    throw new CommandException(ExitCode.ServerError, $"There is no {absent} in {top}. {PastKeys.NameAdvice}.");
-                }
-
-                RequireNoSecretOnTerminal(call, keys, pairs);
-                return pairs is []
-                    ? throw new CommandException(
-                        ExitCode.ServerError, $"There is no key in {top}.{(source is BackupSource ? " For v2 keys, add --api 2." : "")}")
-                    : await (call.Flags.Switch("manifests")
-                        ? new ManifestExport(call, keys, source).WriteAsync(pairs, top)
-                        : ExportV3Async(call, pairs, keys.Registry?.Prefix ?? V3Subtree.PrefixOf(directory), top, source, cluster));
-            });
-        }
-        catch (NetcdV3Exception problem)
-        {
-            throw V3Clients.ErrorOf(problem);
-        }
+        var (range, top) = (V3KeyRange.Prefix(prefix), V2KeyInvocation.KeyOf(call));
+        using var cluster = request.NamesCopy ? null : V3Clients.Open(call);
+        return await request.ReadAsync(cluster, prefix, async source => await (request.FindApi(source, range) == EtcdApi.V2
+            ? ExportCommand.WriteV2Async(
+                call, top, $"{top} at {source.Point}", PastV2Keys.List(source, top, request.Point.Time, withHidden: false))
+            : ExportV3Async(call, directory, await PastKeys.OfAsync(call, range, source), source, cluster)));
     }
 
-    /// <summary>A masked Secret would replace the real one when the export is applied, so a file and a pipe get the values.</summary>
-    private static void RequireNoSecretOnTerminal(Invocation call, PastKeys keys, List<KeyValue> pairs)
+    private static async Task<int> ExportV3Async(
+        Invocation call, string directory, PastKeys keys, PastSource source, NetcdV3Client? cluster)
     {
-        var isShown = call.Console.IsOutputTerminal && call.Arguments is not [_, not "-", ..];
+        var (top, isManifests) = ($"{V3Subtree.NameOf(V3Subtree.PrefixOf(directory))} at {source.Point}", call.Flags.Switch("manifests"));
+        var isShown = call.Console.IsOutputTerminal && ExportFile.PathOf(call) == "-";
+        var prefix = keys.Registry?.Prefix ?? V3Subtree.PrefixOf(directory);
+        if (keys.Registry is null && !isManifests && !isShown) // Nothing has to be checked before the first key is written.
+        {
+            await ExportFile.WriteKeysAsync(call, EtcdApi.V3, top, EntriesOfAsync(source.StreamAsync(keys.Selection)));
+            return ExitCode.Success;
+        }
+
+        var pairs = (await source.ReadAsync(keys.Selection)).ToList();
+        if (pairs is [] && isManifests && directory != "")
+        {
+            var one = V3KeyRange.Of(ArgumentBytes.Encode(directory));
+            pairs.AddRange(await source.ReadAsync(KeySelection.Of(one)));
+            keys = keys with { Argument = one.Key };
+        }
+
+        if (keys.FindAbsent(pairs.Select(static pair => pair.Key)) is { } absent)
+        {
+            throw new CommandException(ExitCode.ServerError, $"There is no {absent} in {top}. {keys.NameAdvice}.");
+        }
+
+        // A masked Secret would replace the real one when the export is applied, so a file and a pipe get the values.
         if (isShown && pairs.Exists(one => keys.Hides(call, one)))
         {
-            throw CommandException.Usage("the export would show the values of Secrets on this terminal. Give a file, or add --show-secrets");
+            throw CommandException.Usage(
+                "the export would show the values of Secrets on this terminal. Give a file, or add --show-secrets");
         }
-    }
 
-    private static Task<int> ExportV2Async(Invocation call, ArchiveSession session)
-    {
-        var top = V2KeyInvocation.KeyOf(call);
-        var (point, entries) = PastV2Keys.Read(session, ArchiveFlags.PointInTimeOf(call), top);
-        return ExportCommand.WriteV2Async(call, $"{top} at {point}", entries, entry => $"{top.TrimEnd('/')}/{entry.Path}");
-    }
+        if (isManifests)
+        {
+            return await new ManifestExport(call, keys, source).WriteAsync(pairs, top);
+        }
 
-    /// <summary>A key gets the TTL for which its lease was granted. One whose lease is unknown must still expire.</summary>
-    private static async Task<int> ExportV3Async(
-        Invocation call, List<KeyValue> pairs, string prefix, string top, PastSource source, NetcdV3Client? cluster)
-    {
-        var prefixBytes = ArgumentBytes.Encode(prefix);
-        if (pairs.RemoveAll(pair => !pair.Key.Span.StartsWith(prefixBytes)) is > 0 and var outside)
+        if (pairs.RemoveAll(pair => !pair.Key.Span.StartsWith(ArgumentBytes.Encode(prefix))) is > 0 and var outside)
         {
             call.Console.Errors.WriteLine($"Left out: {Pluralizer.Keys(outside)} below {RegistryKeys.OpenShiftPrefix}. "
                 + "For those, repeat the command with that prefix.");
         }
 
-        var ttls = new Dictionary<long, long?> { [0] = null };
-        foreach (var leased in pairs.Where(static pair => pair.Lease != 0).GroupBy(static pair => pair.Lease))
+        await ExportFile.WriteKeysAsync(call, EtcdApi.V3, top, EntriesOfAsync(pairs.ToAsyncEnumerable()));
+        return ExitCode.Success;
+
+        // A key gets the TTL for which its lease was granted. One whose lease is unknown must still expire.
+        async IAsyncEnumerable<SubtreeEntry> EntriesOfAsync(IAsyncEnumerable<KeyValue> stored)
         {
-            var request = new LeaseTimeToLiveRequest { ID = leased.Key };
-            var ttl = source.TtlOf(leased.Key) ?? (cluster is null ? 0 : (await cluster.Leases.TimeToLiveAsync(request)).GrantedTTL);
-            ttls[leased.Key] = Math.Max(1, ttl);
-            if (ttl <= 0)
+            var (start, ttls) = (ArgumentBytes.Encode(prefix).Length, new Dictionary<long, long?> { [0] = null });
+            await foreach (var pair in stored)
             {
-                call.Console.Errors.WriteLine(
-                    $"Note: the lease {leased.Key:x} of {Pluralizer.Keys(leased.Count())} has ended, so the ttl is 1.");
+                if (!ttls.TryGetValue(pair.Lease, out var ttl))
+                {
+                    var lease = new LeaseTimeToLiveRequest { ID = pair.Lease };
+                    var granted = source.TtlOf(lease.ID)
+                        ?? (cluster is null ? 0 : (await cluster.Leases.TimeToLiveAsync(lease)).GrantedTTL);
+                    ttl = ttls[pair.Lease] = Math.Max(1, granted);
+                    if (granted <= 0)
+                    {
+                        call.Console.Errors.WriteLine($"Note: the lease {pair.Lease:x} has ended, so the ttl of its keys is 1.");
+                    }
+                }
+
+                yield return new(ArgumentBytes.Decode(pair.Key.Span[start..]), ArgumentBytes.Decode(pair.Value.Span), ttl);
             }
         }
-
-        var start = prefixBytes.Length;
-        await ExportCommand.WriteAsync(call, top, pairs.ConvertAll(pair =>
-            new SubtreeEntry(ArgumentBytes.Decode(pair.Key.Span[start..]), ArgumentBytes.Decode(pair.Value.Span), ttls[pair.Lease])));
-        return ExitCode.Success;
     }
 }

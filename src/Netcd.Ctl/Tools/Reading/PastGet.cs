@@ -5,7 +5,6 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Printing;
-using Netcd.Ctl.Tools.Archive;
 using Netcd.Ctl.Tools.Past;
 using Netcd.Kubernetes;
 using Netcd.Kubernetes.Showing;
@@ -14,7 +13,7 @@ using static Netcd.Client.V3.Messages.RangeRequest.Types;
 
 namespace Netcd.Ctl.Tools.Reading;
 
-/// <summary>The v3 command <c>get</c> with a flag that etcdctl lacks: it reads any source, and shows Kubernetes' objects as YAML.</summary>
+/// <summary>The command <c>get</c> with a flag that etcdctl lacks: it reads any source, and shows Kubernetes' objects as YAML.</summary>
 internal static class PastGet
 {
     /// <summary>Shells do not offer those that would keep a prefix from completing to a flag of etcdctl.</summary>
@@ -28,44 +27,86 @@ internal static class PastGet
 
     public static async Task<int> RunAsync(Invocation call, RangeRequest request)
     {
-        UndoFlags.RequireSourceOfApi(call);
-        var pointInTime = ArchiveFlags.PointInTimeOf(call);
-        V3Exit.Require(request.Revision == 0 || !pointInTime.IsChosen, "`--rev` cannot be combined with another point in time");
-        using var session = PastSource.NamesCopy(call) ? null : new V3Session(call, waitsForever: false);
+        var past = PastRequest.Parse(call);
+        V3Exit.Require(request.Revision == 0 || !past.Point.IsChosen, "`--rev` cannot be combined with another point in time");
+        past = request.Revision > 0 ? past with { Point = new PointInTime { Revision = request.Revision } } : past;
+        using var session = past.NamesCopy ? null : new V3Session(call, waitsForever: false);
         if (session is null)
         {
             V3Variables.Apply(call);
         }
 
         var output = new V3Output(call);
+        var range = new V3KeyRange(request.Key, request.RangeEnd);
         using var step = call.Console.Progress.Begin("reading");
-        return await PastFlags.ReadAsync(
-            call, session is null ? null : await session.ConnectAsync(), request.Key.ToByteArray(),
-            request.Revision > 0 ? new PointInTime { Revision = request.Revision } : pointInTime,
-            async source =>
+        return await past.ReadAsync(session is null ? null : await session.ConnectAsync(), request.Key.ToByteArray(), async source =>
+        {
+            // A line that only v3 can run means its keys, unless there are none.
+            var fitsV2 = range.End.IsEmpty && output.Format == "simple" && !call.Flags.Definitions
+                .ExceptBy(PastFlags.OfBackup.Select(static flag => flag.Name), static flag => flag.Name).AreGiven(call);
+            if (fitsV2 && past.FindApi(source, range) == EtcdApi.V2)
             {
-                var keys = await PastKeys.OfAsync(call, new V3KeyRange(request.Key, request.RangeEnd), source);
-                var needsValues = request is { KeysOnly: false, CountOnly: false } || request.SortTarget == SortTarget.Value;
-                var selection = needsValues ? keys.Selection : keys.Selection with { NeedsValue = static _ => false };
-                var pairs = (await source.ReadAsync(selection)).ToList();
-                var response = Respond(request, pairs, source.Point);
-                var hidden = response.Kvs.Where(pair => keys.Hides(call, pair)).Select(static pair => pair.Key).ToHashSet();
-                var report = KeyResults.Of(call, request, Mask(response, hidden));
-                var decodes = !output.IsHex && (!call.Flags.IsGiven("decode") || call.Flags.Switch("decode"));
-                output.Print(decodes ? report with { Simple = _ => PrintDecoded(call, output, keys, response, hidden) } : report);
-                if (hidden.Count > 0)
-                {
-                    call.Console.Errors.WriteLine($"Note: the values of {Pluralizer.Of(hidden.Count, "Secret", "Secrets")} are masked. "
-                        + "To see them, give the key of one, or add --show-secrets.");
-                }
+                return PrintV2(call, source, wantsJson: false);
+            }
 
-                if ((keys.FindAbsent(pairs.Select(static pair => pair.Key)) ?? (pairs is [] ? "such key" : null)) is { } absent)
-                {
-                    call.Console.Errors.WriteLine($"There is no {absent} in {source.Name} at {source.Point}.");
-                }
+            return past.Api is null && source.ListApis(range) is [EtcdApi.V2]
+                ? throw CommandException.Usage(
+                    $"{source.Name} has only v2 keys there at {source.Point}, and only v3 can run this command line. Read them with "
+                        + "\"netcdctl export\"")
+                : await PrintV3Async(call, request, output, source, await PastKeys.OfAsync(call, range, source));
+        });
+    }
 
-                return ExitCode.Success;
+    /// <summary>The v2 command <c>get</c>, with the flags of a backup.</summary>
+    public static Task<int> RunV2Async(Invocation call) => PastRequest.Parse(call with { Api = EtcdApi.V2 })
+        .ReadAsync(cluster: null, prefix: [], source => Task.FromResult(PrintV2(call, source, call.WantsJson)));
+
+    private static int PrintV2(Invocation call, PastSource source, bool wantsJson)
+    {
+        var key = V2KeyInvocation.KeyOf(call);
+        var node = source.ReadV2(ArgumentBytes.Encode(key))
+            ?? throw new CommandException(ExitCode.ServerError, $"There is no key {SingleLine.Escape(key)} at {source.Point}.");
+        var value = node.IsDirectory
+            ? throw new CommandException(ExitCode.BadArguments, $"{SingleLine.Escape(key)}: is a directory")
+            : RawText.Printable(ArgumentBytes.Decode(node.Value));
+        if (wantsJson)
+        {
+            JsonLine.Print(call.Console.Output, json =>
+            {
+                json.WriteString("key", RawText.Printable(key));
+                json.WriteString("value", value);
             });
+        }
+        else
+        {
+            call.Console.Output.WriteLine(
+                call.Console.IsOutputTerminal ? string.Join('\n', value.Split('\n').Select(SingleLine.Escape)) : value);
+        }
+
+        return ExitCode.Success;
+    }
+
+    private static async Task<int> PrintV3Async(Invocation call, RangeRequest request, V3Output output, PastSource source, PastKeys keys)
+    {
+        var needsValues = request is { KeysOnly: false, CountOnly: false } || request.SortTarget == SortTarget.Value;
+        var pairs = (await source.ReadAsync(needsValues ? keys.Selection : keys.Selection.WithoutValues())).ToList();
+        var response = Respond(request, pairs, source.Point);
+        var hidden = response.Kvs.Where(pair => keys.Hides(call, pair)).Select(static pair => pair.Key).ToHashSet();
+        var report = KeyResults.Of(call, request, Mask(response, hidden));
+        var decodes = !output.IsHex && (!call.Flags.IsGiven("decode") || call.Flags.Switch("decode"));
+        output.Print(decodes ? report with { Simple = _ => PrintDecoded(call, output, keys, response, hidden) } : report);
+        if (hidden.Count > 0)
+        {
+            call.Console.Errors.WriteLine($"Note: the values of {Pluralizer.Of(hidden.Count, "Secret", "Secrets")} are masked. "
+                + "To see them, give the key of one, or add --show-secrets.");
+        }
+
+        if (keys.FindAbsent(pairs.Select(static pair => pair.Key)) is { } absent)
+        {
+            call.Console.Errors.WriteLine($"There is no {absent} in {source.Name} at {source.Point}.");
+        }
+
+        return ExitCode.Success;
     }
 
     /// <summary>Filters, sorts and limits as a member does.</summary>

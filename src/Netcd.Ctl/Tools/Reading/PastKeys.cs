@@ -6,7 +6,6 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Ctl.Tools.Past;
-using Netcd.Ctl.Tools.Undo.Kubernetes;
 using Netcd.Kubernetes.Showing;
 
 namespace Netcd.Ctl.Tools.Reading;
@@ -16,7 +15,9 @@ namespace Netcd.Ctl.Tools.Reading;
 /// <param name="Registry">The API server's keys; null without <c>--namespace</c>.</param>
 internal sealed record PastKeys(KeySelection Selection, RegistryKeys? Registry)
 {
-    public const string NameAdvice = "Check the prefix and the names, and give a custom resource as in widgets.example.com/NAME";
+    public string NameAdvice => Registry is null
+        ? "Check the name and the point in time. For v2 keys, give --backup-url and --api 2"
+        : "Check the prefix and the names, and give a custom resource as in widgets.example.com/NAME";
 
     private string Namespace { get; init; } = "";
 
@@ -36,9 +37,7 @@ internal sealed record PastKeys(KeySelection Selection, RegistryKeys? Registry)
     {
         if (NamespaceFlags.NamespaceOf(call) is not { } space)
         {
-            return call.Flags.IsGiven("only")
-                ? throw CommandException.Usage("--only needs --namespace")
-                : new(KeySelection.Of(range), Registry: null) { Argument = range.Key };
+            return new(KeySelection.Of(range), Registry: null) { Argument = range.Key };
         }
 
         var registry = RegistryKeys.Of(range.Key.ToByteArray());
@@ -67,10 +66,9 @@ internal sealed record PastKeys(KeySelection Selection, RegistryKeys? Registry)
     public bool Hides(Invocation call, KeyValue pair) => !call.Flags.Switch(PastFlags.ShowSecrets.Name) && !Names(pair.Key)
         && SecretMask.IsNeeded(pair.Key.ToStringUtf8(), pair.Value.Memory);
 
-    /// <summary>Names what <c>--namespace</c> or <c>--only</c> has asked for in vain. Returns null if all has been found.</summary>
+    /// <summary>Names what was asked for in vain. Returns null if all has been found.</summary>
     public string? FindAbsent(IEnumerable<ByteString> found) =>
-        Registry is null ? null
-        : Only is [] ? found.Any() ? null : $"namespace {Namespace}"
+        Registry is null || Only is [] ? found.Any() ? null : Registry is null ? "such v3 key" : $"namespace {Namespace}"
         : Only.ExceptBy(found, Registry.Encode).Select(static one => NameOf(ByteString.Empty, one)).ToList() is [_, ..] absent
             ? string.Join(" and no ", absent)
             : null;

@@ -21,23 +21,18 @@ internal static class ArchiveRestore
         var pointInTime = ArchiveFlags.PointInTimeOf(call);
         return ArchiveSession.RunAsync(call, session =>
         {
-            var timeline = session.ReadHistory();
-            var span = pointInTime.FindVouchedIn(session.Store, timeline);
-            var isLatest = !pointInTime.IsChosen && span.KeptAs is null;
-            var end = isLatest ? span.VouchedEnd(Heartbeat.Read(session.Store, span)) : (ArchivePoint?)null;
-            using var replay = session.Replay(span, pointInTime, output);
-            var point = replay.Point;
-            var margin = call.Flags.Unsigned("bump-revision") is > 0 and var given ? Math.Min(given, long.MaxValue) : RestoreBump.Margin;
-            var clusters = session.AllTimelines.Select(static bases => bases.First().Chain.Cluster)
-                .Concat(span.KeptAs is null ? [] : [span.Chain.Cluster]).Select(static id => new ClusterId(id));
+            using var state = session.OpenReader(ownTimeline: null, output).Open(pointInTime, cluster: null);
+            var (point, timeline) = (state.Point, state.Coverage.TimelineId);
+            var (bump, parent, restoredFrom) = state.PlanRestore(
+                call.Flags.Unsigned("bump-revision") is > 0 and var given ? Math.Min(given, long.MaxValue) : RestoreBump.Margin);
 
-            // Who chooses a point gives up the later writes. A recovery names one only because the backup is damaged after it.
-            var parent = replay.AsParent with { IsDismissed = !isLatest && !call.Flags.Switch("recovery") };
-            write(replay, RestoreBump.Of(session.Store, timeline, point, margin), parent, [.. clusters]);
+            // A recovery names a point only because the backup is damaged after it.
+            write(state.Replay, bump, call.Flags.Switch("recovery") ? parent with { IsDismissed = false } : parent, restoredFrom);
+            var end = state.IsLatest ? state.Coverage.End : (ArchivePoint?)null;
             var age = end is { Time: var time } ? $" It was current {Durations.Describe(call.Clock.GetUtcNow() - time)} ago." : "";
-            ResultPrinter.Print(call, $"Restored {point} of history {timeline[0].Chain.TimelineId}.{age}", json =>
+            ResultPrinter.Print(call, $"Restored {point} of history {timeline}.{age}", json =>
             {
-                json.WriteString("history", timeline[0].Chain.TimelineId);
+                json.WriteString("history", timeline);
                 ArchiveCommands.WritePoint(json, point);
                 if (end is { TimeText: var text })
                 {

@@ -15,18 +15,21 @@ internal static class ImportCommand
 {
     public static async Task<int> RunAsync(Invocation call)
     {
-        if (await ApiChoice.ChooseAsync(call, only: call.Flags.IsGiven("snap") ? EtcdApi.V2 : null) == EtcdApi.V3)
-        {
-            return await ImportV3Async(call);
-        }
-
         if (call.Flags.IsGiven("snap"))
         {
-            return await SnapshotImport.RunAsync(call);
+            return call.Api == EtcdApi.V3
+                ? throw CommandException.Usage("--snap imports only v2 keys. For a file of \"snapshot save\", use netcdctl restore")
+                : await SnapshotImport.RunAsync(call);
         }
 
-        var clients = ClientsOf(call);
-        var wanted = await ReadFileAsync(call, call.Argument(index: 0, "file required"), isV3: false);
+        var (clients, file) = (ClientsOf(call), call.Argument(index: 0, "file required"));
+        var text = await ReadTextAsync(call, file);
+        if (await ApiChoice.ChooseAsync(call, only: call.Api ?? SubtreeFile.FindApi(file, text)) == EtcdApi.V3)
+        {
+            return await ImportV3Async(call, file, text);
+        }
+
+        var wanted = Parse(file, text, isV3: false);
         var top = V2KeyInvocation.Clean(call.Arguments.Count > 1 ? call.Arguments[1] : "/");
         if (top == "/" && wanted.Any(entry => entry is { Path: "", IsDirectory: true, TimeToLive: not null }))
         {
@@ -104,18 +107,10 @@ internal static class ImportCommand
         }
     }
 
-    private static async Task<int> ImportV3Async(Invocation call)
+    private static async Task<int> ImportV3Async(Invocation call, string file, string text)
     {
-        if (call.Flags.IsGiven("snap"))
-        {
-            throw new CommandException(
-                ExitCode.BadArguments,
-                "Error:  --snap imports only v2 keys. For a file of \"snapshot save\", use netcdctl restore.");
-        }
-
-        var file = call.Argument(index: 0, "file required");
         var directory = call.Argument(index: 1, "key required: the v3 prefix to import into, or \"\" for the keys as they are in the file");
-        var entries = await ReadFileAsync(call, file, isV3: true);
+        var entries = Parse(file, text, isV3: true);
         if (entries.FirstOrDefault(entry => entry.IsDirectory || directory.Length + entry.Path.Length == 0) is { } unfit)
         {
             throw new CommandException(
@@ -150,7 +145,22 @@ internal static class ImportCommand
         return ExitCode.Success;
     }
 
-    private static async Task<IReadOnlyList<SubtreeEntry>> ReadFileAsync(Invocation call, string file, bool isV3)
+    private static IReadOnlyList<SubtreeEntry> Parse(string file, string text, bool isV3)
+    {
+        try
+        {
+            return SubtreeFile.Read(file, text, isV3);
+        }
+        catch (FormatException problem)
+        {
+            throw Unusable(file, problem.Message);
+        }
+    }
+
+    private static CommandException Unusable(string file, string reason) =>
+        new(ExitCode.BadArguments, $"{file} can't be imported: {SingleLine.Escape(reason)}");
+
+    private static async Task<string> ReadTextAsync(Invocation call, string file)
     {
         if (file.Length == 0)
         {
@@ -163,11 +173,11 @@ internal static class ImportCommand
             using var input = file == "-" ? call.Console.Input : File.OpenRead(file);
             using var content = new MemoryStream();
             await input.CopyToAsync(content);
-            return SubtreeFile.Read(file, SavedText.Decode(content.ToArray()) ?? throw new FormatException(SavedText.NotUtf8), isV3);
+            return SavedText.Decode(content.ToArray()) ?? throw Unusable(file, SavedText.NotUtf8);
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or FormatException)
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            throw new CommandException(ExitCode.BadArguments, $"{file} can't be imported: {SingleLine.Escape(problem.Message)}");
+            throw Unusable(file, problem.Message);
         }
     }
 }

@@ -1,4 +1,5 @@
 using Netcd.Client.Keys;
+using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Subtrees;
@@ -11,7 +12,10 @@ internal sealed record SubtreeEntry(string Path, string? Value, long? TimeToLive
 {
     public bool IsDirectory => Value is null;
 
-    /// <summary>Whether it is in a file only to say which folder that is from.</summary>
+    /// <summary>The API of the file's keys, which the entry of the directory itself names; null for any other entry.</summary>
+    public EtcdApi? Api { get; init; }
+
+    /// <summary>Whether it is in a file only to say which folder or API that is from.</summary>
     public bool IsOnlyNote { get; init; }
 
     /// <summary>Whether the v2 API has hidden bytes of its name or value.</summary>
@@ -21,11 +25,17 @@ internal sealed record SubtreeEntry(string Path, string? Value, long? TimeToLive
     public string Name => RawText.Printable(Path);
 
     /// <summary>Whether a file can hold it as a plain string.</summary>
-    public bool IsPlain => Value is not null && TimeToLive is null && !RawText.IsBinary(Path) && !RawText.IsBinary(Value);
+    public bool IsPlain =>
+        this is { Value: not null, TimeToLive: null, Api: null } && !RawText.IsBinary(Path) && !RawText.IsBinary(Value);
 
     /// <summary>Returns the text fields of its object in a file. Only v3 entries have bytes that need base64.</summary>
     public IEnumerable<(string Field, string Text)> Fields()
     {
+        if (Api is { } api)
+        {
+            yield return ("api", $"v{(int)api}");
+        }
+
         if (RawText.IsBinary(Path))
         {
             yield return ("keyBase64", Convert.ToBase64String(ArgumentBytes.Encode(Path)));

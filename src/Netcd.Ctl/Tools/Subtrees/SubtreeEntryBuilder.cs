@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Globalization;
+using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Subtrees;
@@ -14,6 +15,7 @@ internal sealed class SubtreeEntryBuilder(string path, bool isV3)
     private long? _timeToLive;
     private bool _isDirectory;
     private bool _namesFolder;
+    private EtcdApi? _api;
 
     /// <exception cref="FormatException">The field is unknown, or its value is invalid.</exception>
     public void SetField(string field, string text)
@@ -41,6 +43,9 @@ internal sealed class SubtreeEntryBuilder(string path, bool isV3)
                 break;
             case "folder" when path is "": // The console notes where its export is from, and which keys share a lease.
                 _namesFolder = true;
+                break;
+            case "api" when path is "":
+                _api = text is "v2" ? EtcdApi.V2 : text is "v3" ? EtcdApi.V3 : throw new FormatException($"api is v2 or v3, not {text}");
                 break;
             case "leaseName":
                 break;
@@ -73,7 +78,11 @@ internal sealed class SubtreeEntryBuilder(string path, bool isV3)
 
         return _isDirectory && _value is not null
             ? throw new FormatException($"key {path}: a directory has no value")
-            : new SubtreeEntry(name, _value, _timeToLive) { IsOnlyNote = isV3 && _namesFolder && _isDirectory };
+            : new SubtreeEntry(name, _value, _timeToLive)
+            {
+                Api = _api,
+                IsOnlyNote = _isDirectory && (isV3 ? _namesFolder || _api is not null : _api is not null && _timeToLive is null),
+            };
     }
 
     private string Decode(string field, string text) => Base64.IsValid(text)

@@ -1,3 +1,5 @@
+using Netcd.Ctl.CommandLine;
+
 namespace Netcd.Ctl.Tools.Subtrees;
 
 /// <summary>A subtree file: JSON, or YAML if it has a YAML extension.</summary>
@@ -9,11 +11,27 @@ internal static class SubtreeFile
     /// <exception cref="FormatException">The text is not a subtree in JSON or YAML.</exception>
     public static IReadOnlyList<SubtreeEntry> Read(string name, string text, bool isV3 = false)
     {
-        var entries = !IsYaml(name) && text.AsSpan().TrimStart() is ['{' or '[', ..] or ['/', '/' or '*', ..]
-            ? SubtreeJson.Read(text, isV3)
-            : SubtreeYaml.Read(text, isV3);
+        var entries = Parse(name, text, isV3);
         return entries.CountBy(entry => entry.Path).FirstOrDefault(path => path.Value > 1) is { Key: { } duplicate }
             ? throw new FormatException($"key {duplicate} is there twice")
-            : [.. entries.Where(static entry => !entry.IsOnlyNote)];
+            : [.. entries.Where(entry => !entry.IsOnlyNote || (!isV3 && entries.Count == 1))]; // That is an empty directory.
     }
+
+    /// <summary>Returns the API that a file names. Null if it names none, or if it is invalid, which <see cref="Read"/> explains.</summary>
+    public static EtcdApi? FindApi(string name, string text)
+    {
+        try
+        {
+            return Parse(name, text, isV3: true).FirstOrDefault(static entry => entry.Api is not null)?.Api;
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
+
+    private static IReadOnlyList<SubtreeEntry> Parse(string name, string text, bool isV3) =>
+        !IsYaml(name) && text.AsSpan().TrimStart() is ['{' or '[', ..] or ['/', '/' or '*', ..]
+            ? SubtreeJson.Read(text, isV3)
+            : SubtreeYaml.Read(text, isV3);
 }

@@ -11,24 +11,29 @@ namespace Netcd.Ctl.Tools.Subtrees;
 /// </summary>
 internal static class SubtreeJson
 {
-    /// <summary>Writes the entries, either indented or on one line.</summary>
-    public static string Write(IReadOnlyList<SubtreeEntry> entries, bool isIndented)
+    /// <summary>Yields the text for one entry after the other, either indented or on one line.</summary>
+    public static async IAsyncEnumerable<string> WriteAsync(IAsyncEnumerable<SubtreeEntry> entries, bool isIndented)
     {
         var output = new ArrayBufferWriter<byte>();
-        var encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping;
-        var options = new JsonWriterOptions { Indented = isIndented, NewLine = "\n", Encoder = encoder };
-        using (var json = new Utf8JsonWriter(output, options))
+        await using var json = new Utf8JsonWriter(
+            output, new() { Indented = isIndented, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+        json.WriteStartObject();
+        await foreach (var entry in entries)
         {
-            json.WriteStartObject();
-            foreach (var entry in entries)
-            {
-                WriteEntry(json, entry);
-            }
-
-            json.WriteEndObject();
+            WriteEntry(json, entry);
+            yield return Take();
         }
 
-        return Encoding.UTF8.GetString(output.WrittenSpan) + "\n";
+        json.WriteEndObject();
+        yield return Take() + "\n";
+
+        string Take()
+        {
+            json.Flush();
+            var text = Encoding.UTF8.GetString(output.WrittenSpan);
+            output.ResetWrittenCount();
+            return text;
+        }
     }
 
     /// <exception cref="FormatException">The document is invalid; the message says where.</exception>

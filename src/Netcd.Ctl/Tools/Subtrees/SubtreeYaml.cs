@@ -10,22 +10,25 @@ namespace Netcd.Ctl.Tools.Subtrees;
 /// </summary>
 internal static class SubtreeYaml
 {
-    public static string Write(IReadOnlyList<SubtreeEntry> entries)
+    /// <summary>Yields the text for one entry after the other.</summary>
+    public static async IAsyncEnumerable<string> WriteAsync(IAsyncEnumerable<SubtreeEntry> entries)
     {
         using var text = new StringWriter(CultureInfo.InvariantCulture) { NewLine = "\n" };
         var yaml = new Emitter(text, new EmitterSettings().WithBestWidth(int.MaxValue).WithNewLine("\n"));
         yaml.Emit(new StreamStart());
         yaml.Emit(new DocumentStart());
         BeginObject(yaml);
-        foreach (var entry in entries)
+        await foreach (var entry in entries)
         {
             WriteEntry(yaml, entry);
+            yield return text.ToString();
+            text.GetStringBuilder().Clear();
         }
 
         yaml.Emit(new MappingEnd());
         yaml.Emit(new DocumentEnd(isImplicit: true));
         yaml.Emit(new StreamEnd());
-        return text.ToString();
+        yield return text.ToString();
     }
 
     /// <exception cref="FormatException">The document is invalid; the message says where.</exception>

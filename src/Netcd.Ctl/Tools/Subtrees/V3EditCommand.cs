@@ -15,16 +15,7 @@ internal static class V3EditCommand
         var name = call.Argument(index: 0, "key required");
         var key = ByteString.CopyFrom(ArgumentBytes.Encode(name));
         using var client = V3Clients.Open(call);
-        KeyValue? before;
-        try
-        {
-            before = (await client.Keys.RangeAsync(new RangeRequest { Key = key })).Kvs.FirstOrDefault();
-        }
-        catch (NetcdV3Exception problem)
-        {
-            throw V3Clients.ErrorOf(problem);
-        }
-
+        var before = (await client.Keys.RangeAsync(new RangeRequest { Key = key })).Kvs.FirstOrDefault();
         var value = before is null ? null : ArgumentBytes.Decode(before.Value.Span);
         return value is not null && RawText.IsBinary(value)
             ? throw new CommandException(

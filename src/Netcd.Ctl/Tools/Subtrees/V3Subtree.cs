@@ -55,30 +55,34 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory, Progress
     /// <exception cref="CommandException">A request failed.</exception>
     public async Task<IReadOnlyList<SubtreeEntry>> ReadAsync()
     {
-        Renewer?.ForgetLosses();
-        var (entries, ttls) = (new List<SubtreeEntry>(), new Dictionary<long, long>());
         try
         {
-            var pages = client.Keys.RangePagesAsync(new() { Key = Range.Key, RangeEnd = Range.End });
-            await foreach (var page in pages.ShowProgress(progress, "reading"))
-            {
-                Header = page.Header;
-                foreach (var key in page.Kvs)
-                {
-                    entries.Add(await EntryOfAsync(key, ttls));
-                }
-            }
-
-            foreach (var lease in ttls.Keys)
-            {
-                Renewer?.Add(lease);
-            }
-
-            return entries;
+            return await StreamAsync().ToListAsync();
         }
         catch (NetcdV3Exception problem)
         {
             throw V3Clients.ErrorOf(problem);
+        }
+    }
+
+    /// <summary>The same, a page at a time.</summary>
+    public async IAsyncEnumerable<SubtreeEntry> StreamAsync()
+    {
+        Renewer?.ForgetLosses();
+        var ttls = new Dictionary<long, long>();
+        var pages = client.Keys.RangePagesAsync(new() { Key = Range.Key, RangeEnd = Range.End });
+        await foreach (var page in pages.ShowProgress(progress, "reading"))
+        {
+            Header = page.Header;
+            foreach (var key in page.Kvs)
+            {
+                yield return await EntryOfAsync(key, ttls);
+            }
+        }
+
+        foreach (var lease in ttls.Keys)
+        {
+            Renewer?.Add(lease);
         }
     }
 

@@ -6,10 +6,11 @@ using Netcd.Client.Keys;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
-using Netcd.Ctl.Tools.Archive;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Past;
 using Netcd.Mvcc;
 using Netcd.Server.Backup.Archive;
-using Netcd.Store.V2.Tree;
 using KeyRange = Netcd.Mvcc.Requests.KeyRange;
 
 namespace Netcd.Ctl.Tools.Undo;
@@ -21,13 +22,40 @@ internal static class UndoOrigin
     private const int SharedKeysMin = 3;
     private const long Margin = (long)RestoreBump.Margin;
 
-    public static async Task<bool> IsOwnV3Async(
-        ArchiveSession session, ArchiveSpan span, MvccReader archived, NetcdV3Client client, byte[] prefix)
+    /// <summary>Refuses a cluster that the source does not come from. Call it at a point in time.</summary>
+    public static async Task RequireOwnAsync(Invocation call, PastSource source, NetcdV3Client client, byte[] prefix, UndoReport report)
     {
+        if (call.Flags.Switch("other-cluster"))
+        {
+            return;
+        }
+
+        if (source is BackupSource backup && !await IsOwnV3Async(backup, client, prefix))
+        {
+            Refuse(report, backup);
+        }
+        else if (source is SnapshotSource file && !await IsOwnAsync(file, client, prefix))
+        {
+            report.Refuse(
+                ExitCode.BadArguments,
+                $"the cluster at the endpoints shows no sign that {SingleLine.Escape(file.Path)} comes from it. Check --endpoints and "
+                    + "--snapshot. If both are meant, add --other-cluster.");
+        }
+    }
+
+    public static void Refuse(UndoReport report, BackupSource source) => report.Refuse(
+        ExitCode.BadArguments,
+        $"the backup is history {source.Coverage.TimelineId} of cluster {source.State.Span.Chain.Cluster:x}. The cluster at the endpoints "
+            + "does not write it, and shows no sign of being restored from it. Check --endpoints and --backup-url. If both are meant, add "
+            + "--other-cluster.");
+
+    public static async Task<bool> IsOwnV3Async(BackupSource source, NetcdV3Client client, byte[] prefix)
+    {
+        var (span, archived) = (source.State.Span, source.State.Replay.V3Store);
         var range = V3KeyRange.Prefix(prefix);
         var header = (await client.Keys.RangeAsync(new() { Key = range.Key, CountOnly = true })).Header;
         var raised = span.Last.Revision + Margin; // A restore compacts there.
-        if (IsWriter(session, span, $"{header.ClusterId:x}") || (await HasAsync(raised) && !await HasAsync(raised - 1)))
+        if (source.IsWrittenBy($"{header.ClusterId:x}") || (await HasAsync(raised) && !await HasAsync(raised - 1)))
         {
             return true;
         }
@@ -57,7 +85,7 @@ internal static class UndoOrigin
     /// <param name="prefix">Where to look if the user may not read all keys.</param>
     /// <param name="revisionMax">They have not changed after this revision; 0 for any.</param>
     /// <param name="revision">They are read at this revision, if the cluster has it; 0 for the present.</param>
-    public static async Task<List<KeyValue>> SampleAsync(NetcdV3Client client, byte[] prefix, long revisionMax, long revision = 0)
+    private static async Task<List<KeyValue>> SampleAsync(NetcdV3Client client, byte[] prefix, long revisionMax, long revision = 0)
     {
         var response = await ReadAsync(V3KeyRange.All) ?? await ReadAsync(V3KeyRange.Prefix(prefix));
         return [.. response?.Kvs.OrderBy(static pair => pair.ModRevision) ?? Enumerable.Empty<KeyValue>()];
@@ -68,44 +96,42 @@ internal static class UndoOrigin
 
     /// <summary>After the restore of a snapshot file, the cluster's own writes take revisions that the source has used too.</summary>
     /// <param name="matches">Whether the source has each key of a sample.</param>
-    public static bool AreShared(List<bool> matches)
+    private static bool AreShared(List<bool> matches)
     {
         var shared = matches.TakeWhile(static isArchived => isArchived).Count();
         return shared == matches.Count || (shared >= SharedKeysMin && shared > matches.Count / 2);
     }
 
-    /// <param name="session">The backup.</param>
-    /// <param name="span">Its part with the point in time.</param>
-    /// <param name="archived">All keys at that point, and its index.</param>
+    /// <param name="source">The backup, at the point in time.</param>
     /// <param name="options">The cluster.</param>
-    /// <param name="undone">The key to undo, and the cluster's index.</param>
-    public static async Task<bool> IsOwnV2Async(
-        ArchiveSession session, ArchiveSpan span, (StoreNode? Root, ulong Index) archived, NetcdClientOptions options,
-        (string Key, ulong Index) undone)
+    /// <param name="undone">The key to undo.</param>
+    /// <param name="index">The cluster's index.</param>
+    public static async Task<bool> IsOwnV2Async(BackupSource source, NetcdClientOptions options, string undone, ulong index)
     {
+        var (span, root) = (source.State.Span, source.State.FindV2([]));
         var reader = default(ResponseReader);
         using var client = new NetcdClient(options with { Wrap = inner => reader = new(options.Wrap?.Invoke(inner) ?? inner) });
         await client.Members.ListAsync();
-        if (IsWriter(session, span, reader?.ClusterId))
+        if (source.IsWrittenBy(reader?.ClusterId))
         {
             return true;
         }
 
         // Keys keep their indexes, as in v3.
-        var isRaised = undone.Index >= span.First.V2Index + RestoreBump.Margin;
-        var old = await SampleV2Async(client, undone.Key, archived.Index);
+        var isRaised = index >= span.First.V2Index + RestoreBump.Margin;
+        var old = await SampleV2Async(client, undone, source.State.Point.V2Index);
         if (old.Count > 0 || !isRaised)
         {
             return old.Exists(IsArchived) && (isRaised || old.TrueForAll(IsArchived));
         }
 
         // No key is left, but the events of a restored cluster begin at its raised index. This watch is refused at once.
-        await using var watch = client.Keys.WatchAsync(undone.Key, new() { AfterIndex = 0 }).GetAsyncEnumerator();
+        await using var watch = client.Keys.WatchAsync(undone, new() { AfterIndex = 0 }).GetAsyncEnumerator();
         await watch.MoveNextAsync();
         return reader?.Refusal?.Contains($"[{span.Last.V2Index + RestoreBump.Margin + 1}/", StringComparison.Ordinal) == true;
 
         bool IsArchived(KeyNode key) => key.Key.Split('/', StringSplitOptions.RemoveEmptyEntries)
-            .Aggregate(archived.Root, static (parent, name) => parent?.Child(Encoding.UTF8.GetBytes(name))) is { Value: { } value } node
+            .Aggregate(root, static (parent, name) => parent?.Child(Encoding.UTF8.GetBytes(name))) is { Value: { } value } node
             && (node.CreatedIndex, node.ModifiedIndex, Encoding.UTF8.GetString(value)) == (key.CreatedIndex, key.ModifiedIndex, key.Value);
     }
 
@@ -134,11 +160,21 @@ internal static class UndoOrigin
         return old;
     }
 
-    /// <summary>Clusters that were started with the same flags have the same ID, so the timeline comes first.</summary>
-    private static bool IsWriter(ArchiveSession session, ArchiveSpan span, string? clusterId) => session.OwnTimeline is { } own
-        ? span.KeptAs is not null ? span.Chain.TimelineId == own
-            : session.AllTimelines.Any(timeline => timeline.Key == own) // Any other of them was chosen with --history.
-        : clusterId == $"{span.Chain.Cluster:x}";
+    /// <summary>The file does not name its cluster. But what the cluster had at the file's last revision must be in it.</summary>
+    /// <remarks>The members come last, since clusters that were started with the same flags have the same IDs.</remarks>
+    private static async Task<bool> IsOwnAsync(SnapshotSource file, NetcdV3Client client, byte[] prefix)
+    {
+        var sample = await SampleAsync(client, prefix, revisionMax: 0, file.LastRevision) is { Count: > 0 } then
+            ? then
+            : (await SampleAsync(client, prefix, revisionMax: 0)).FindAll(pair => pair.CreateRevision <= file.LastRevision);
+        var old = sample.FindAll(pair => pair.ModRevision <= file.LastRevision);
+        var saved = file.ReadAtEnd(KeySelection.Of(sample.Select(static pair => pair.Key)));
+        var probe = new RangeRequest { Key = V3KeyRange.Prefix(prefix).Key, CountOnly = true };
+        return old.Count > 0
+            ? AreShared(old.ConvertAll(saved.Contains))
+            : sample.TrueForAll(pair => saved.Exists(one => one.Key == pair.Key && one.CreateRevision == pair.CreateRevision))
+                && file.HasMember((await client.Keys.RangeAsync(probe)).Header.MemberId);
+    }
 
     private static async Task<RangeResponse?> TryReadAsync(NetcdV3Client client, RangeRequest request)
     {

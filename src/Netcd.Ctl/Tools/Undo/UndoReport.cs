@@ -106,9 +106,9 @@ internal sealed class UndoReport(Invocation call)
         }
     }
 
-    public void NoteNeverExisted(string source, string key, PastPoint point) => Note(
-        $"Note: {SingleLine.Escape(key)} is neither in {source} at {point}, nor in the cluster now. Check the name, --api and the point "
-            + "in time.");
+    public static CommandException NeverExisted(PastSource source, string key) => CommandException.Usage(
+        $"{SingleLine.Escape(key)} is neither in {source.Name} at {source.Point}, nor in the cluster now. Check the name, --api and the "
+            + "point in time");
 
     /// <param name="point">The point in time.</param>
     /// <param name="lastStep">Ends the output; null for none.</param>

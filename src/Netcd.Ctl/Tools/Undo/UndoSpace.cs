@@ -1,6 +1,8 @@
 using System.Text;
 using Netcd.Client;
 using Netcd.Client.Statistics;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Diagnosis;
 using Netcd.Ctl.Tools.Undo.Keys;
 using Netcd.Store.V2.Tree;
@@ -21,11 +23,30 @@ internal sealed class UndoSpace(bool isV2)
     private readonly List<Quota> _quotas = [];
 
     /// <summary>Which quota the writes exceed; null if they fit.</summary>
-    public string? Shortage => _quotas.Find(static quota => quota.Peak > Math.Max(quota.Free, 0)) is { } full
+    private string? Shortage => _quotas.Find(static quota => quota.Peak > Math.Max(quota.Free, 0)) is { } full
         ? $"the undo needs {full.Peak} {(full.CountsKeys ? "keys" : "bytes")}, and {full.Name} has room for {Math.Max(full.Free, 0)}"
         : null;
 
-    public async Task ReadQuotasAsync(NetcdClient cluster, string prefix, UndoReport report)
+    /// <summary>Refuses an undo whose writes do not fit.</summary>
+    public static async Task RequireAsync(
+        Invocation call, NetcdClient cluster, string prefix, UndoReport report, Func<UndoSpace, Task> addWrites)
+    {
+        if (call.Flags.Switch("ignore-quota"))
+        {
+            return;
+        }
+
+        var room = new UndoSpace(isV2: call.Api == EtcdApi.V2);
+        await room.ReadQuotasAsync(cluster, prefix, report);
+        await addWrites(room);
+        if (room.Shortage is { } shortage)
+        {
+            report.Refuse(
+                ExitCode.ServerError, $"{shortage}. Delete keys and compact, or raise that quota. To write what fits, add --ignore-quota.");
+        }
+    }
+
+    private async Task ReadQuotasAsync(NetcdClient cluster, string prefix, UndoReport report)
     {
         try
         {

@@ -1,5 +1,6 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Tools.Past;
+using Netcd.Ctl.Tools.Reading;
 
 namespace Netcd.Ctl.V2.Keys;
 
@@ -46,7 +47,7 @@ internal static class V2KeyCommands
             Arguments = "<key>",
             Flags = [Sort, Quorum],
             ExtraFlags = [.. PastFlags.OfBackup.Select(static flag => flag with { SkipsCompletion = true })],
-            Run = static call => PastFlags.OfBackup.AreGiven(call) ? PastV2Keys.GetAsync(call) : V2KeyReadCommands.GetAsync(call),
+            Run = static call => PastFlags.OfBackup.AreGiven(call) ? PastGet.RunV2Async(call) : V2KeyReadCommands.GetAsync(call),
         },
         new("ls", "retrieve a directory")
         {

@@ -1,4 +1,5 @@
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Reading;
 using Netcd.Wire;
 
 namespace Netcd.Server.Tests.Backup.Agent;
@@ -33,8 +34,9 @@ public sealed class AgentTrustTests : IDisposable
 
         DateTimeOffset First() => _world.ReadTimelines()[0][0].First.Time;
 
-        ArchiveSpan Find(DateTimeOffset time) =>
-            _world.Read(archive => new PointInTime { Time = time }.FindVouchedIn(archive, _world.ReadTimelines()[0]));
+        ArchiveSpan Find(DateTimeOffset time) => _world.Read(archive =>
+            new PastReader(new(archive), new TimelineChoice.TheOnlyOne(Own: null), scratch: "")
+                .FindSpan(new() { Time = time }, cluster: null));
     }
 
     [Fact]

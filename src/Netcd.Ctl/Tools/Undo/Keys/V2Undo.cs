@@ -30,8 +30,6 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
 
     public bool ExistedAtStart { get; private set; }
 
-    public static KeyPath PathOf(byte[] key) => KeySpaces.Client.Append(KeyPath.Parse(key).Span);
-
     /// <summary>Reads which keys exist, so that later changes can be detected. Returns the cluster's index.</summary>
     public async Task<ulong> ReadStartAsync()
     {

@@ -12,35 +12,37 @@ using Netcd.Server.Backup.Archive;
 namespace Netcd.Ctl.Tools.Undo.Keys;
 
 /// <summary>The undo of a v3 prefix or key. It reads all of the source, and makes every check, before the first write.</summary>
-internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastSource source, byte[] prefix)
+internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastSource source, byte[] prefix, UndoReport report)
 {
-    private readonly UndoReport _report = new(call);
     private readonly bool _isExact = call.Flags.Switch("exact");
     private readonly bool _guardsNeighbours = char.IsLetterOrDigit(ArgumentBytes.Decode(prefix)[^1]) && !call.Flags.Switch("yes");
 
     private string Name => ArgumentBytes.Decode(prefix);
 
+    private V3Undo Undo => field ??= new(client, prefix, _isExact, report, call.Clock)
+    {
+        AllowsConflicts = call.Flags.Switch("allow-conflicts"),
+        Progress = call.Console.Progress,
+    };
+
+    /// <inheritdoc cref="V3Undo.ReadStartAsync"/>
+    public Task<long> ReadStartAsync() => Undo.ReadStartAsync();
+
+    /// <summary>Call it when the source is at the point in time.</summary>
     public async Task<int> RunAsync(PointInTime pointInTime, NetcdClientOptions options)
     {
-        var undo = new V3Undo(client, prefix, _isExact, _report, call.Clock)
-        {
-            AllowsConflicts = call.Flags.Switch("allow-conflicts"),
-            Progress = call.Console.Progress,
-        };
-        var revision = await undo.ReadStartAsync();
-        await source.OpenAsync(_report);
-        await source.MoveToAsync(pointInTime, revision);
-        await UndoChecks.RequireOwnAsync(call, source, client, prefix, _report);
+        var undo = Undo;
+        await UndoOrigin.RequireOwnAsync(call, source, client, prefix, report);
         if (pointInTime == new PointInTime() && source is SnapshotSource)
         {
-            _report.Note("Note: this takes the end of the snapshot, so what was deleted before it was saved does not come back. For that, "
+            report.Note("Note: this takes the end of the snapshot, so what was deleted before it was saved does not come back. For that, "
                 + "give --revision; \"netcdctl archive changes\" helps to find it.");
         }
 
         var wanted = await source.ReadAsync(KeySelection.Of(undo.Range));
         if (undo.StartKeys.Count == 0 && !wanted.Any())
         {
-            _report.NoteNeverExisted(source.Name, Name, source.Point);
+            throw UndoReport.NeverExisted(source, Name);
         }
 
         var registry = await Registry.FindAsync(client, source, Name);
@@ -50,7 +52,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
         }
 
         var exact = _isExact && registry?.Keys.Decode(prefix) is { } key && wanted.FirstOrDefault() is { } pair
-            ? new ExactUndo(UndoContext.Of(call, registry, source), new StoredObject(key, pair), _report)
+            ? new ExactUndo(UndoContext.Of(call, registry, source), new StoredObject(key, pair), report)
             : null;
         wanted = exact is null ? wanted : [await exact.CheckAsync()];
 
@@ -60,20 +62,20 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
         undo.Adapt = live.Adapt;
 
         using var user = new NetcdClient(options);
-        await UndoChecks.RequireRoomAsync(
-            call, user, Encoding.UTF8.GetString(prefix), _report, room => _report.RehearseAsync(room.Add, UndoAsync));
+        await UndoSpace.RequireAsync(
+            call, user, Encoding.UTF8.GetString(prefix), report, room => report.RehearseAsync(room.Add, UndoAsync));
         if (_guardsNeighbours && keys.Any(IsNeighbour))
         {
             await RefuseNeighboursAsync(UndoAsync);
         }
 
-        var pause = new ControllerPause(call, _report);
+        var pause = new ControllerPause(call, report);
         foreach (var one in registries)
         {
             await pause.AddAsync(one);
         }
 
-        undo.Spares = key => !_isExact && (pause.IsLease(key) || (IsNeighbour(key) && !_report.IsDryRun));
+        undo.Spares = key => !_isExact && (pause.IsLease(key) || (IsNeighbour(key) && !report.IsDryRun));
         if (registries is not [])
         {
             await RefuseOldStatusAsync(live, UndoAsync);
@@ -83,7 +85,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
         var needsRestart = isRewind
             ? await ConfirmRewindAsync(UndoAsync, isInNamespace: registry?.Keys.Decode([.. prefix, (byte)'x']) is { Namespace.Length: > 0 })
             : exact is { RestoresUid: true } or { CancelsDeletion: true };
-        if (_report.IsDryRun)
+        if (report.IsDryRun)
         {
             await UndoAsync();
             if (needsRestart)
@@ -95,15 +97,15 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
         {
             await undo.ReadStartAsync(); // Its controller has reported progress meanwhile, which is no reason to let it go on.
             await exact.WriteAsync(UndoAsync);
-            await (_report.Changes > 0 ? pause.RunAsync(static () => Task.CompletedTask) : Task.CompletedTask); // It cannot wait for that.
+            await (report.Changes > 0 ? pause.RunAsync(static () => Task.CompletedTask) : Task.CompletedTask); // It cannot wait for that.
         }
         else
         {
             await (exact is null ? WriteAsync() : exact.WriteAsync(WriteAsync));
         }
 
-        var isRestartDue = !_report.IsDryRun && _report.Changes > 0 && needsRestart && !pause.RestartsAll;
-        return _report.Finish(source.Point, isRestartDue ? UndoSteps.Restart : null);
+        var isRestartDue = !report.IsDryRun && report.Changes > 0 && needsRestart && !pause.RestartsAll;
+        return report.Finish(source.Point, isRestartDue ? UndoSteps.Restart : null);
 
         Task WriteAsync() => !needsRestart ? UndoAsync() : pause.RunAsync(async () =>
         {
@@ -122,7 +124,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
     {
         if (!call.Flags.Switch("allow-conflicts"))
         {
-            _report.Refuse(
+            report.Refuse(
                 ExitCode.ServerError,
                 $"{source.Name} has no {SingleLine.Escape(key.KindAndName)} at {source.Point}, so undo would delete it, past its "
                     + "finalizers. Check the point in time. If that is meant, add --allow-conflicts.");
@@ -135,7 +137,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
     private async Task RefuseNeighboursAsync(Func<Task> undo)
     {
         var (count, first) = (0L, "");
-        await _report.RehearseAsync(
+        await report.RehearseAsync(
             (key, _, _) => (count, first) = IsNeighbour(ByteString.CopyFrom(ArgumentBytes.Encode(key)))
                 ? (count + 1, count == 0 ? key : first)
                 : (count, first),
@@ -143,7 +145,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
         if (count > 0)
         {
             var name = SingleLine.Escape(Name);
-            _report.Refuse(
+            report.Refuse(
                 ExitCode.BadArguments,
                 $"the prefix {name} would also change {Pluralizer.Keys(count)} outside {name}/, such as {SingleLine.Escape(first)}. "
                     + $"For the keys below it, give {name}/. For the key {name} alone, add --exact. If all are meant, add --yes.");
@@ -153,7 +155,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
     private async Task RefuseOldStatusAsync(LiveObjects live, Func<Task> undo)
     {
         var overwritten = new List<(ByteString, string)>();
-        await _report.RehearseAsync(
+        await report.RehearseAsync(
             (key, present, wanted) =>
             {
                 if (present is not null && wanted is not null && LiveUpdate.FindObstacle(Read(present), Read(wanted)) is { } obstacle)
@@ -171,11 +173,11 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
             + "old status, a finished job may run again, and an operator may miss the change";
         if (call.Flags.Switch("allow-conflicts"))
         {
-            _report.Note($"Warning: {problem}.");
+            report.Note($"Warning: {problem}.");
         }
         else
         {
-            _report.Refuse(
+            report.Refuse(
                 ExitCode.ServerError, $"{problem}. Revert the change with kubectl. To write the old status too, add --allow-conflicts.");
         }
     }
@@ -186,11 +188,11 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
     /// <returns>Whether an object would come back that the garbage collector knows as deleted.</returns>
     private async Task<bool> ConfirmRewindAsync(Func<Task> undo, bool isInNamespace)
     {
-        _report.Note($"Warning: {SingleLine.Escape(Name)} has Kubernetes objects. Without --namespace, undo rewinds all of them, "
+        report.Note($"Warning: {SingleLine.Escape(Name)} has Kubernetes objects. Without --namespace, undo rewinds all of them, "
             + "unchecked, and deletes newer ones past their finalizers. To bring back only deleted objects, add --namespace.");
         var counts = new Dictionary<string, long> { ["create"] = 0, ["overwrite"] = 0, ["delete"] = 0 };
         var revives = false;
-        await _report.RehearseAsync(
+        await report.RehearseAsync(
             (_, present, wanted) =>
             {
                 counts[present is null ? "create" : wanted is null ? "delete" : "overwrite"]++;
@@ -199,7 +201,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
             undo);
         var console = call.Console;
         var mayAsk = console.IsErrorTerminal && console.IsInputTerminal;
-        if (_report.IsDryRun || call.Flags.Switch("yes") || counts.Values.Sum() == 0 || (isInNamespace && !mayAsk))
+        if (report.IsDryRun || call.Flags.Switch("yes") || counts.Values.Sum() == 0 || (isInNamespace && !mayAsk))
         {
             return revives;
         }
@@ -207,7 +209,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
         var summary = string.Join(", ", counts.Select(static one => $"{one.Key} {Pluralizer.Keys(one.Value)}"));
         if (!mayAsk)
         {
-            _report.Refuse(ExitCode.BadArguments, $"this would {summary}. If that is meant, add --yes.");
+            report.Refuse(ExitCode.BadArguments, $"this would {summary}. If that is meant, add --yes.");
         }
 
         return console.Confirm($"This will {summary}.")

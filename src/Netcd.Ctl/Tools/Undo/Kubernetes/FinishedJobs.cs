@@ -1,4 +1,6 @@
+using Netcd.Ctl.Tools.Past;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Reading;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
@@ -38,7 +40,8 @@ internal static class FinishedJobs
             context.Steps.Add($"A job or pod that comes back may have finished since, and would then run twice. {damage.Message}");
         }
 
-        foreach (var job in open.Values.Where(one => !context.Source.IsCurrent && one.Key.Resource == "jobs"))
+        var hasEnded = context.Source is { IsCurrent: false } or BackupSource { Coverage.IsCurrent: false };
+        foreach (var job in open.Values.Where(one => hasEnded && one.Key.Resource == "jobs"))
         {
             job.Conflict($"{context.Source.Name} cannot tell whether it has finished since", context.AllowsConflicts);
         }

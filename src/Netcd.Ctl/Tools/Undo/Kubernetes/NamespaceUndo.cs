@@ -3,6 +3,7 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Reading;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
@@ -70,7 +71,7 @@ internal sealed class NamespaceUndo(Invocation call, UndoContext context, Object
         steps.Clear();
         try
         {
-            await context.Source.OpenAsync(_checks);
+            await context.Source.OpenAsync(_checks.Note);
             var revision = (await new DeletionSearch(context.Source, Registry, space).RunAsync([space])).Revision;
             steps.Add(
                 "If the deletion hangs, or the namespace still has data that no volume saves, cancel it instead:",
@@ -90,12 +91,12 @@ internal sealed class NamespaceUndo(Invocation call, UndoContext context, Object
     {
         var source = context.Source;
         var header = (await Registry.Client.Keys.RangeAsync(new() { Key = Registry.Keys.Encode(space), CountOnly = true })).Header;
-        await source.OpenAsync(_checks);
+        await source.OpenAsync(_checks.Note);
         var search = pointInTime == new PointInTime() ? new DeletionSearch(source, Registry, space) : null;
         await (search is null
-            ? source.MoveToAsync(pointInTime, header.Revision)
+            ? source.MoveToAsync(pointInTime, new ClusterPosition(header.Revision, V2Index: null))
             : source.MoveToAsync(await search.RunAsync(only is [] ? [space] : only)));
-        await UndoChecks.RequireOwnAsync(call, source, Registry.Client, ArgumentBytes.Encode(Registry.Prefix), _checks);
+        await UndoOrigin.RequireOwnAsync(call, source, Registry.Client, ArgumentBytes.Encode(Registry.Prefix), _checks);
         return (await ArchivedNamespace.ReadAsync(source, Registry, space), search);
     }
 
@@ -132,7 +133,7 @@ internal sealed class NamespaceUndo(Invocation call, UndoContext context, Object
     private async Task RequireRoomAsync(NetcdClientOptions options, List<PlannedObject> objects)
     {
         using var user = new NetcdClient(options);
-        await UndoChecks.RequireRoomAsync(call, user, Registry.Prefix, _checks, room =>
+        await UndoSpace.RequireAsync(call, user, Registry.Prefix, _checks, room =>
         {
             foreach (var planned in objects.Where(static one => one.State == UndoState.Create))
             {

@@ -1,17 +1,17 @@
-// The file of an export, which netcdctl reads too. The entry with the empty name says which folder it is from.
+// The file of an export, which netcdctl reads too. The entry with the empty name says which folder and API it is from.
 import { decodeUtf8, encodeUtf8, formatKey, parseKey } from '../api/bytes.js';
 import { t } from '../parts/ui.js';
 
 /** @import { Bytes } from '../api/bytes.js' */
 /** @import { Entry } from './key-store.js' */
 
-const knownFields = ['value', 'base64', 'keyBase64', 'dir', 'ttl', 'leaseName', 'folder'];
+const knownFields = ['value', 'base64', 'keyBase64', 'dir', 'ttl', 'leaseName', 'folder', 'api'];
 
 /** @returns {Promise<any>} */
 const loadYaml = () => import('../vendor/js-yaml.mjs');
 
-/** @param {Bytes} folder @param {Entry[]} entries @param {boolean} isYaml @returns {Promise<string>} */
-export async function formatFile(folder, entries, isYaml) {
+/** @param {string} api @param {Bytes} folder @param {Entry[]} entries @param {boolean} isYaml @returns {Promise<string>} */
+export async function formatFile(api, folder, entries, isYaml) {
   const top = entries.some(({ path }) => path === '') ? [] : [{ path: '', value: '', ttl: 0, isDirectory: true }];
   const pairs = /** @type {Entry[]} */ ([...top, ...entries]).map(({ path, value, ttl, leaseName, isDirectory }) => {
     const [name, text] = [decodeUtf8(path), decodeUtf8(value)];
@@ -20,7 +20,7 @@ export async function formatFile(folder, entries, isYaml) {
       ...(isDirectory ? { dir: true } : text === null ? { base64: btoa(value) } : { value: text }),
       ...(ttl > 0 && { ttl }),
       ...(leaseName && { leaseName }),
-      ...(path === '' && { folder: formatKey(folder) }),
+      ...(path === '' && { folder: formatKey(folder), api }),
     };
     return [name ?? formatKey(path), Object.keys(fields).join() === 'value' ? text : fields];
   });

@@ -77,7 +77,7 @@ export function askToExport(store, source) {
       const format = textOf(data, 'format');
       const entries = (await store.read(source, true)).map((entry) => ({ ...entry, path: key.slice(folder.length) + entry.path }));
       const name = formatKey(key.split('/').filter(Boolean).at(-1) ?? 'keys');
-      saveFile(`${name}.${format}`, await formatFile(folder, entries, format === 'yaml'));
+      saveFile(`${name}.${format}`, await formatFile(store.api, folder, entries, format === 'yaml'));
       const lost = entries.filter(({ isLossy }) => isLossy).length;
       notify([t('exported', { n: entries.length }), lost > 0 && t('exportedLost', { n: lost })].filter(Boolean).join('. '));
     },

@@ -77,7 +77,7 @@ public sealed class ArchiveStore : IDisposable
     public void Dispose() => Objects.Dispose();
 
     /// <inheritdoc cref="Open(ArchiveOptions)"/>
-    internal static ArchiveStore Open(ArchiveOptions options, TimeProvider clock)
+    public static ArchiveStore Open(ArchiveOptions options, TimeProvider clock)
     {
         var seal = ReadSeal(options);
         return new ArchiveStore(OpenObjects(options), seal, clock) { ReadAheadBytes = options.ReadAheadBytes, Threads = options.Threads };

@@ -13,7 +13,7 @@ namespace Netcd.Server.Backup.Reading;
 public sealed class ArchivedKeys
 {
     private const string Advice = "Use \"netcdctl undo\".";
-    private const int PageKeys = 1000;
+    private const int KeyOverheadBytes = 100;
 
     /// <summary>The index of tiny keys takes several times their size in the backup.</summary>
     private const int MemoryPerByte = 4;
@@ -64,19 +64,13 @@ public sealed class ArchivedKeys
 
     private (long, IReadOnlyList<ArchivedKey>) Read(PointInTime pointInTime, KeyRange range, CancellationToken cancellationToken)
     {
-        var currentRevision = _store.CurrentRevision;
+        var own = new ClusterPosition(_store.CurrentRevision, V2Index: null) { TimelineId = ClusterTimeline.ReadTag(_markers)?.TimelineId };
         using var archive = ArchiveStore.Open(
             _archive.ForReading(RetryTimeout, (_, time) => Task.Delay(time, cancellationToken).Wait(cancellationToken)), _time);
-        var span = FindSpan(archive, pointInTime);
-        if (pointInTime.Time > span.Last.Time && currentRevision > span.Last.Revision)
-        {
-            throw new ArchiveException($"The backup ends at {span.Last}, and the cluster has later writes. Try again when it has them.");
-        }
-
         var roomBytes = Math.Min(
             Math.Min(_options.Memory.LimitBytes, _options.Heap.MeasureFreeForRequests()) / MemoryPerByte,
             DiskReserve.ForScratch.RoomIn(DataCopy.Files, _options.DataDirectory) / 2);
-        using var replay = ArchiveReplay.Open(archive, span, pointInTime, _options.DataDirectory, bytes =>
+        using var state = Open(new TimelineList(archive), own, pointInTime, bytes =>
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (Interlocked.Add(ref roomBytes, -bytes) < 0)
@@ -84,58 +78,33 @@ public sealed class ArchivedKeys
                 throw new IOException($"The backup is too large for the memory or the disk that this member has free. {Advice}");
             }
         });
-        return (replay.Point.Revision, ReadRange(replay.V3Store, range));
+        var keys = new List<ArchivedKey>();
+        var keyRoomBytes = _options.Memory.UnsavedBytesMax;
+        foreach (var record in state.ReadKeys(range, state.Point.Revision, seek: null))
+        {
+            var fields = record.ReadFields();
+            keyRoomBytes -= fields.Key.Length + fields.Value.Length + KeyOverheadBytes;
+            keys.Add(keyRoomBytes >= 0
+                ? new ArchivedKey(fields.Key.ToArray(), fields.Value.ToArray(), fields.Lease)
+                : throw new IOException($"The folder is too large for the console. {Advice}"));
+        }
+
+        return (state.Point.Revision, keys);
     }
 
     /// <summary>It reads no deleted object: those may be older than the retention, and only the bucket's owner may have them.</summary>
-    private ArchiveSpan FindSpan(ArchiveStore archive, PointInTime pointInTime)
+    private PastState Open(TimelineList timelines, ClusterPosition own, PointInTime pointInTime, Action<long> onRead)
     {
         try
         {
-            return pointInTime.FindIn(ReadOwnTimeline(archive));
+            var choice = new TimelineChoice.Named(timelines.All.FirstOrDefault(one => one.Key == own.TimelineId)?.Key
+                ?? throw new ArchiveException("The backup has nothing of this cluster yet."));
+            return new PastReader(timelines, choice, _options.DataDirectory) { TimeFlag = "the time", CountReads = () => (onRead, null) }
+                .Open(pointInTime, own);
         }
-        catch (ArchiveException failure)
+        catch (ArchiveException failure) when (_archive.MayBeCuredByDeleted(failure))
         {
-            if (!_archive.MayBeCuredByDeleted(failure))
-            {
-                throw;
-            }
-
             throw new ArchiveException($"{failure.Message} The bucket keeps deleted objects. Use \"netcdctl undo --include-deleted\".");
-        }
-    }
-
-    private IReadOnlyList<ArchiveSpan> ReadOwnTimeline(ArchiveStore archive)
-    {
-        var timeline = ClusterTimeline.ReadTag(_markers)?.History;
-        return archive.ListBases().Where(name => name.Chain.History == timeline).ToList() is [_, ..] bases
-            ? ArchiveSpan.Read(archive, bases)
-            : throw new ArchiveException("The backup has nothing of this cluster yet.");
-    }
-
-    private List<ArchivedKey> ReadRange(MvccReader store, KeyRange range)
-    {
-        const int OverheadBytes = 100;
-        var keys = new List<ArchivedKey>();
-        var roomBytes = _options.Memory.UnsavedBytesMax;
-        while (true)
-        {
-            var page = (V3Result.Found)store.Range(new RangeRequest(range) { Limit = PageKeys });
-            foreach (var record in page.Keys)
-            {
-                var fields = record.ReadFields();
-                roomBytes -= fields.Key.Length + fields.Value.Length + OverheadBytes;
-                keys.Add(roomBytes >= 0
-                    ? new ArchivedKey(fields.Key.ToArray(), fields.Value.ToArray(), fields.Lease)
-                    : throw new IOException($"The folder is too large for the console. {Advice}"));
-            }
-
-            if (!page.HasMore)
-            {
-                return keys;
-            }
-
-            range = range with { Key = (byte[])[.. keys[^1].Key, 0] };
         }
     }
 }

@@ -1,0 +1,133 @@
+using Netcd.Disk;
+using Netcd.Mvcc;
+using Netcd.Mvcc.Records;
+using Netcd.Mvcc.Requests;
+using Netcd.Raft;
+using Netcd.Server.Backup.Archive;
+using Netcd.Store.V2;
+using Netcd.Store.V2.Tree;
+
+namespace Netcd.Server.Backup.Reading;
+
+/// <summary>The keys of both APIs at a point in time, with what the backup covers. Only a <see cref="PastReader"/> makes one.</summary>
+/// <param name="timelines">The backup.</param>
+/// <param name="coverage">The timeline.</param>
+/// <param name="span">Its part with the point in time.</param>
+/// <param name="asked">The point in time, as it was asked for.</param>
+/// <param name="replay">The stores, which it owns.</param>
+public sealed class PastState(TimelineList timelines, Coverage coverage, ArchiveSpan span, PointInTime asked, ArchiveReplay replay)
+    : IDisposable
+{
+    private const int PageKeys = 1000;
+
+    public Coverage Coverage => coverage;
+
+    public ArchiveSpan Span => span;
+
+    public ArchiveReplay Replay => replay;
+
+    public ArchivePoint Point => replay.Point;
+
+    /// <summary>Whether it is the end of a timeline, and no chosen point.</summary>
+    public bool IsLatest => !asked.IsChosen && span.KeptAs is null;
+
+    /// <summary>Returns a v2 key or directory; null if it does not exist.</summary>
+    public StoreNode? FindV2(ReadOnlySpan<byte> key) => replay.V2Store.Peek(KeySpaces.Client.Append(KeyPath.Parse(key).Span));
+
+    /// <summary>Reads v3 keys in order, a page at a time. Their values stay on disk.</summary>
+    /// <param name="range">The keys.</param>
+    /// <param name="revision">One that the replay has passed, and not compacted.</param>
+    /// <param name="seek">Gets the last key of a page, and returns where to continue; null for the next key.</param>
+    public IEnumerable<KeyRecord> ReadKeys(KeyRange range, long revision, Func<byte[], ReadOnlyMemory<byte>>? seek)
+    {
+        while (true)
+        {
+            var page = (V3Result.Found)replay.V3Store.Range(new(range) { Limit = PageKeys, Revision = revision });
+            foreach (var record in page.Keys)
+            {
+                yield return record;
+            }
+
+            if (!page.HasMore)
+            {
+                yield break;
+            }
+
+            var last = page.Keys[^1].Key.ToArray();
+            range = range with { Key = seek?.Invoke(last) ?? (byte[])[.. last, 0] };
+        }
+    }
+
+    /// <summary>Moves on, and yields the changes. Only a replay shows what a transaction or a lease has done.</summary>
+    /// <param name="range">The v3 keys; null for none.</param>
+    /// <param name="v2Key">The v2 key or directory; null for none.</param>
+    /// <param name="after">The v3 changes begin after this revision, which the replay must still have.</param>
+    /// <param name="until">Where it stops.</param>
+    public IEnumerable<ReplayedChange> ReadChanges(KeyRange? range, byte[]? v2Key, long after, PointInTime until)
+    {
+        var (before, tree) = (Point, v2Key is null ? null : FindV2(v2Key));
+        do
+        {
+            while (range is { } keys && after < replay.V3Store.CurrentRevision
+                && replay.V3Store.ReadChanges(keys, after + 1, revisionsMax: 1, withPrevious: true) is { } batch)
+            {
+                after = batch.Next - 1;
+                foreach (var (record, previous) in batch.Changes)
+                {
+                    yield return new ReplayedChange.OfV3(before, this, record, previous);
+                }
+            }
+
+            var oldTree = tree;
+            tree = v2Key is null ? null : FindV2(v2Key);
+            foreach (var (old, now) in (tree ?? oldTree) is null ? [] : Compare(oldTree, tree))
+            {
+                yield return new ReplayedChange.OfV2(before, this, now, old);
+            }
+
+            before = Point;
+        }
+        while (replay.MoveNext(until));
+    }
+
+    /// <summary>Returns by how much a restore raises the revisions, what it inherits, and the clusters that have written there.</summary>
+    /// <remarks>An earlier restore has a timeline of its own, with higher revisions. Who chooses a point gives up later writes.</remarks>
+    public (ulong Bump, ParentTimeline Parent, ClusterId[] RestoredFrom) PlanRestore(ulong margin)
+    {
+        var archive = timelines.Archive;
+        var spans = timelines.All.Where(other => other.Key != coverage.TimelineId || span.KeptAs is not null)
+            .SelectMany(other => ArchiveSpan.TryRead(archive, [other.Last()])).Concat(coverage.Spans);
+        var kept = archive.ListKept().GroupBy(static name => name.Chain.History) // They outlive their timeline.
+            .Select(points => archive.FindUsable(points.OrderByDescending(static name => name.Index), onFault: static _ => { }))
+            .Select(static found => found?.Manifest.Point).OfType<ArchivePoint>();
+        var clusters = timelines.All.Select(static bases => bases.First().Chain).Concat(span.KeptAs is null ? [] : [span.Chain]);
+        return (
+            RestoreBump.Of(Point, spans.Select(static one => one.Last).Concat(kept), margin),
+            replay.AsParent with { IsDismissed = !IsLatest },
+            [.. clusters.Select(static chain => new ClusterId(chain.Cluster))]);
+    }
+
+    public void Dispose() => replay.Dispose();
+
+    /// <summary>Yields the nodes that differ between two versions of a tree. It skips what they share.</summary>
+    private static IEnumerable<(StoreNode? Old, StoreNode? New)> Compare(StoreNode? before, StoreNode? after)
+    {
+        for (var pending = new Stack<(StoreNode? Old, StoreNode? New)>([(before, after)]); pending.TryPop(out var pair);)
+        {
+            var (old, now) = pair;
+            if (old is { } left && now is { } right && left.IsSameVersionAs(right))
+            {
+                continue;
+            }
+
+            if (old?.ModifiedIndex != now?.ModifiedIndex || old?.ExpirationNs != now?.ExpirationNs) // A directory's TTL keeps its index.
+            {
+                yield return pair;
+            }
+
+            var removed = (old?.Children ?? []).Where(child => now?.Child(child.Path.Name) is null);
+            removed.Reverse().ToList().ForEach(child => pending.Push((child, null)));
+            (now?.Children ?? []).Reverse().ToList().ForEach(child => pending.Push((old?.Child(child.Path.Name), child)));
+        }
+    }
+}

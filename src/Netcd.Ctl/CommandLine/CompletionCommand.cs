@@ -64,8 +64,8 @@ internal static class CompletionCommand
             "zsh" => CompletionScript.Zsh(table),
             "fish" => CompletionScript.Fish(table, commands.SelectMany(Descriptions).Concat(flags.Select(Description))),
             "powershell" or "pwsh" => CompletionScript.PowerShell(table),
-            var other => throw new CommandException(
-                ExitCode.BadArguments, $"Error:  there is no completion for {other}; name one of {string.Join(", ", Shells)}"),
+            var other => throw CommandException.Error(
+                ExitCode.BadArguments, $"there is no completion for {other}; name one of {string.Join(", ", Shells)}"),
         };
         call.Console.Output.Write(script.Replace("netcdctl", program.Name, StringComparison.Ordinal));
         return Task.FromResult(ExitCode.Success);

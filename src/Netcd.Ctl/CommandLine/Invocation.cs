@@ -44,5 +44,5 @@ internal sealed record Invocation(
     /// <summary>Returns a positional argument.</summary>
     /// <exception cref="CommandException">The argument is missing.</exception>
     public string Argument(int index, string problem) =>
-        index < Arguments.Count ? Arguments[index] : throw new CommandException(ExitCode.BadArguments, $"Error:  {problem}");
+        index < Arguments.Count ? Arguments[index] : throw CommandException.Error(ExitCode.BadArguments, problem);
 }

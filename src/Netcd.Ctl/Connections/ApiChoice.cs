@@ -18,7 +18,7 @@ internal static class ApiChoice
     {
         "2" or "v2" or "V2" => EtcdApi.V2,
         "3" or "v3" or "V3" => EtcdApi.V3,
-        _ => throw new CommandException(ExitCode.BadArguments, $"Error:  --api is 2 or 3, not {SingleLine.Escape(flag)}"),
+        _ => throw CommandException.Error(ExitCode.BadArguments, $"--api is 2 or 3, not {SingleLine.Escape(flag)}"),
     };
 
     /// <exception cref="CommandException">The API is unknown.</exception>

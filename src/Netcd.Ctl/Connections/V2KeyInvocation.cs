@@ -31,7 +31,7 @@ internal static class V2KeyInvocation
         call.Console.IsInputConsumed = true;
         return value.Length > 0
             ? value.ToArray()
-            : throw new CommandException(ExitCode.BadArguments, "Error:  value required");
+            : throw CommandException.Error(ExitCode.BadArguments, "value required");
     }
 
     /// <summary>Returns the TTL. As in etcdctl, 0 or less means none.</summary>

@@ -41,8 +41,8 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
         var only = FindOnlyApi(line);
         if (named is not null && only is not null && named != only)
         {
-            throw new CommandException(
-                ExitCode.BadArguments, $"Error:  only the v{(int)only} API can run this command line, so leave out --api {(int)named}");
+            throw CommandException.Error(
+                ExitCode.BadArguments, $"only the v{(int)only} API can run this command line, so leave out --api {(int)named}");
         }
 
         var api = only ?? named ?? ApiChoice.OfVariable(variables) ?? FindApiOfSyntax(line)

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Output;
 using Netcd.Platform;
 
 namespace Netcd.Ctl.V3;

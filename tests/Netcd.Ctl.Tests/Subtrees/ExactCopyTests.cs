@@ -1,6 +1,5 @@
 using System.Runtime.Versioning;
 using Netcd.Client.Keys;
-using Netcd.Ctl.Tools.Reading;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 using static Netcd.Ctl.Tests.BothApisFixture;

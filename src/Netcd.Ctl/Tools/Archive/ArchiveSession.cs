@@ -72,7 +72,7 @@ internal sealed class ArchiveSession : IDisposable
             var hint = !IncludesDeleted(call) && OptionsOf(call).MayBeCuredByDeleted(problem)
                 ? " The bucket keeps deleted objects. Add --include-deleted to read them too."
                 : "";
-            throw new CommandException(ExitCode.BadArguments, $"Error:  {problem.Message}{hint}");
+            throw CommandException.Error(ExitCode.BadArguments, $"{problem.Message}{hint}");
         }
     }
 

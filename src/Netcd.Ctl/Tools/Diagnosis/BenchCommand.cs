@@ -4,7 +4,6 @@ using System.Globalization;
 using Google.Protobuf;
 using Netcd.Client;
 using Netcd.Client.Keys;
-using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;

@@ -26,7 +26,8 @@ internal static class NamespaceFlags
         {
             if (text.Split('/') is not [{ Length: > 0 } kind, { Length: > 0 } name])
             {
-                throw CommandException.Usage($"--only takes a kind and a name, such as deployments/web, and not \"{SingleLine.Escape(text)}\"");
+                throw CommandException.Usage(
+                    $"--only takes a kind and a name, such as deployments/web, and not \"{SingleLine.Escape(text)}\"");
             }
 
             var resource = await ResourceNames.ResolveAsync(kind, keys, definitions);

@@ -81,14 +81,14 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
         var prefix = call.Arguments.Count > 1 ? call.Arguments[1] : top;
         if (prefix.Length == 0 || !Utf8.IsValid(ArgumentBytes.Encode(prefix)))
         {
-            throw new CommandException(ExitCode.BadArguments, "Error:  the prefix must be UTF-8 and not empty, such as /app");
+            throw CommandException.Error(ExitCode.BadArguments, "the prefix must be UTF-8 and not empty, such as /app");
         }
 
         string[] hidden = [.. call.Flags.List("hidden").Select(V2KeyInvocation.Clean).Distinct()];
         if (hidden.FirstOrDefault(key => !V2Paths.IsBelow(key, top) || key.Split('/')[^1] is not ['_', ..]) is { } wrong)
         {
-            throw new CommandException(
-                ExitCode.BadArguments, $"Error:  --hidden {wrong} is no hidden key in {top}, such as {V2Paths.WithSlash(top)}_name");
+            throw CommandException.Error(
+                ExitCode.BadArguments, $"--hidden {wrong} is no hidden key in {top}, such as {V2Paths.WithSlash(top)}_name");
         }
 
         prefix = V2Paths.WithSlash(prefix);

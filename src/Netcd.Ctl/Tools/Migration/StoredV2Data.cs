@@ -24,14 +24,14 @@ internal sealed class StoredV2Data(V2Store store)
             var content = SourceDirectory.ReaderOf(call.Console, directory).Read().Content;
             return members.Contains($"{content.Metadata.Member}")
                 ? new StoredV2Data(LogReplay.RunV2(content, nowNs: 0))
-                : throw new CommandException(
+                : throw CommandException.Error(
                     ExitCode.BadArguments,
-                    $"Error:  --data-dir {directory.Path} belongs to member {content.Metadata.Member}, which is not in the v2 cluster. "
+                    $"--data-dir {directory.Path} belongs to member {content.Metadata.Member}, which is not in the v2 cluster. "
                         + "Nothing was changed.");
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
-            throw new CommandException(ExitCode.BadArguments, $"Error:  {problem.Message}");
+            throw CommandException.Error(ExitCode.BadArguments, problem.Message);
         }
     }
 

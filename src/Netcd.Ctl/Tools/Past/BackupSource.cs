@@ -148,19 +148,25 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
         _state?.Dispose();
         _state = null;
         var range = request.Api == EtcdApi.V2 ? (KeyRange?)null : RangeOf(keys.Range);
-        var lacks = Reader.ListChanges(range, request.Api == EtcdApi.V3 ? null : V2KeyOf(keys.Range), request.Period, replayed =>
+        try
         {
-            if (ChangeOf(replayed, keys) is not { } change)
+            return Task.FromResult(Reader.ListChanges(range, request.Api == EtcdApi.V3 ? null : V2KeyOf(keys.Range), request.Period, List));
+        }
+        finally
+        {
+            NoteCoverage(request.Api); // After a long list, and after the wait for the writer.
+        }
+
+        bool List(ReplayedChange replayed)
+        {
+            var change = ChangeOf(replayed, keys);
+            if (change is not null)
             {
-                return false;
+                visit(change);
             }
 
-            NoteCoverage(request.Api);
-            visit(change);
-            return true;
-        });
-        NoteCoverage(request.Api);
-        return Task.FromResult(lacks);
+            return change is not null;
+        }
     }
 
     public override void Dispose()

@@ -167,9 +167,9 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
         }
         catch (WatchCanceledException canceled)
         {
-            throw canceled.CompactRevision > 0 ? CompactedMeanwhile() : new CommandException(
+            throw canceled.CompactRevision > 0 ? CompactedMeanwhile() : CommandException.Error(
                 ExitCode.ServerError,
-                $"Error:  the cluster's changes cannot be read: {canceled.Message}. It takes a user who may read all keys, or --snapshot.");
+                $"the cluster's changes cannot be read: {canceled.Message}. It takes a user who may read all keys, or --snapshot.");
         }
     }
 

@@ -87,7 +87,7 @@ internal sealed record PastRequest(Invocation Call, PointInTime Point, PointInTi
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
-            throw new CommandException(ExitCode.BadArguments, $"Error:  {problem.Message}");
+            throw CommandException.Error(ExitCode.BadArguments, problem.Message);
         }
 
         async Task<int> UseAsync(PastSource source)

@@ -51,8 +51,8 @@ internal static class PastGet
 
             return past.Api is null && source.ListApis(range) is [EtcdApi.V2]
                 ? throw CommandException.Usage(
-                    $"{source.Name} has only v2 keys there at {source.Point}, and only v3 can run this command line. Read them with "
-                        + "\"netcdctl export\"")
+                    $"{source.Name} has only v2 keys there at {source.Point}, and these flags are for v3. Give one key and --api 2, or "
+                        + "use \"netcdctl export\"")
                 : await PrintV3Async(call, request, output, source, await PastKeys.OfAsync(call, range, source));
         });
     }

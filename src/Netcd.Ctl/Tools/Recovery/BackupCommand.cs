@@ -60,7 +60,7 @@ internal static class BackupCommand
             var conflict = options.WithoutV3
                 ? "give --with-v3 or --without-v3, not both"
                 : "etcd 2.3 has no v3 keys: leave out --with-v3, or --dialect 2.3";
-            throw new CommandException(ExitCode.BadArguments, $"Error:  {conflict}. Nothing was copied.");
+            throw CommandException.Error(ExitCode.BadArguments, $"{conflict}. Nothing was copied.");
         }
 
         var to = PathsOf(options.BackupDir, "--backup-dir", options.BackupWalDir, "--backup-wal-dir") with { Dialect = dialect };

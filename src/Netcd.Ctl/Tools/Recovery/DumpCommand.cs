@@ -46,7 +46,7 @@ internal static class DumpCommand
         }
         catch (IOException problem)
         {
-            throw new CommandException(ExitCode.BadArguments, $"Error:  {problem.Message}");
+            throw CommandException.Error(ExitCode.BadArguments, problem.Message);
         }
     }
 

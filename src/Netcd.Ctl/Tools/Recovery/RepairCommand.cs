@@ -12,7 +12,7 @@ internal static class RepairCommand
     {
         if (call.Flags.Switch("without-peers") && !call.Flags.Switch("salvage"))
         {
-            throw new CommandException(ExitCode.BadArguments, "Error:  --without-peers has no effect without --salvage");
+            throw CommandException.Error(ExitCode.BadArguments, "--without-peers has no effect without --salvage");
         }
 
         var options = SourceDirectory.Of(call);
@@ -41,7 +41,7 @@ internal static class RepairCommand
         catch (IOException problem)
         {
             var advice = Damage.Of(problem) is null || call.Flags.Switch("salvage") ? "" : " To save what is intact, add --salvage.";
-            throw new CommandException(ExitCode.ClusterNotHealthy, $"Error:  {problem.Message}{advice}");
+            throw CommandException.Error(ExitCode.ClusterNotHealthy, $"{problem.Message}{advice}");
         }
 
         void PrintResult(string line, bool isRepaired) => ResultPrinter.Print(call, line, json =>

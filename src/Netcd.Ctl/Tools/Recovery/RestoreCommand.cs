@@ -29,8 +29,7 @@ internal static class RestoreCommand
         var dialect = SourceDirectory.DialectOf(call);
         var members = MembersOf(call, dialect);
         var output = SourceDirectory.Optional(call, "output-dir")
-            ?? throw new CommandException(
-                ExitCode.BadArguments, "Error:  --output-dir is missing: where to create a directory for each member");
+            ?? throw CommandException.Error(ExitCode.BadArguments, "--output-dir is missing: where to create a directory for each member");
         var targets = members.Select(initialMember => new DataDirectoryOptions
         {
             Path = Path.Combine(output, initialMember.Name),
@@ -80,7 +79,7 @@ internal static class RestoreCommand
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
-            throw new CommandException(ExitCode.BadArguments, $"Error:  {problem.Message}\nNothing was changed.");
+            throw CommandException.Error(ExitCode.BadArguments, $"{problem.Message}\nNothing was changed.");
         }
 
         foreach (var (initialMember, target) in members.Zip(targets))
@@ -183,9 +182,9 @@ internal static class RestoreCommand
         var owner = new OfflineDataDirectory(SourceDirectory.Files, target).ReadIdentity() is { } identity
             ? $"holds member {identity.Member} of cluster {identity.Cluster}"
             : "is not empty";
-        throw new CommandException(
+        throw CommandException.Error(
             ExitCode.BadArguments,
-            $"Error:  {target.Path} {owner}, and a restored member must not be mixed with it. Nothing was changed. Move it away, or "
+            $"{target.Path} {owner}, and a restored member must not be mixed with it. Nothing was changed. Move it away, or "
                 + $"choose another --output-dir.");
     }
 

@@ -17,15 +17,14 @@ internal static class SourceDirectory
     public static DataDirectoryOptions Of(Invocation call)
     {
         var path = Optional(call, "data-dir")
-            ?? throw new CommandException(
-                ExitCode.BadArguments, "Error:  --data-dir is missing: the data directory of a member, or a backup");
+            ?? throw CommandException.Error(ExitCode.BadArguments, "--data-dir is missing: the data directory of a member, or a backup");
         var options = new DataDirectoryOptions { Path = path, WalPath = Optional(call, "wal-dir"), LeavesV3DataUntouched = true };
         var reader = new DirectoryReader(Files, options);
         RequireReadable(reader);
         return new[] { reader.Snapshots, reader.Wal }.FirstOrDefault(part => !Directory.Exists(part)) is { } missing
-            ? throw new CommandException(
+            ? throw CommandException.Error(
                 ExitCode.BadArguments,
-                $"Error:  {path} is not a member's data directory: there is no {missing}. Name the directory that has \"member\" in it, "
+                $"{path} is not a member's data directory: there is no {missing}. Name the directory that has \"member\" in it, "
                     + $"and --wal-dir if the member has one.")
             : options;
     }
@@ -55,9 +54,9 @@ internal static class SourceDirectory
         }
         catch (DiskFailedException refused) when (refused.Error == DiskError.Denied)
         {
-            throw new CommandException(
+            throw CommandException.Error(
                 ExitCode.BadArguments,
-                $"Error:  this user may not read {refused.File}. Run the command as root, or as the user that the member runs as.");
+                $"this user may not read {refused.File}. Run the command as root, or as the user that the member runs as.");
         }
         catch (DiskFailedException)
         {
@@ -74,6 +73,6 @@ internal static class SourceDirectory
     {
         "2.3" => Dialect.Etcd23,
         "3.4" => Dialect.Etcd34,
-        var other => throw new CommandException(ExitCode.BadArguments, $"Error:  --dialect is 2.3 or 3.4, not {other}"),
+        var other => throw CommandException.Error(ExitCode.BadArguments, $"--dialect is 2.3 or 3.4, not {other}"),
     };
 }

@@ -77,7 +77,7 @@ internal static class VerifyCommand
         }
         catch (CompressedFileException compressed)
         {
-            throw new CommandException(ExitCode.ClusterNotHealthy, $"Error:  {compressed.Message}");
+            throw CommandException.Error(ExitCode.ClusterNotHealthy, compressed.Message);
         }
         catch (DataDirectoryException damage)
         {
@@ -260,7 +260,7 @@ internal static class VerifyCommand
         DataDirectoryException damage => Report(call, damage.Path, offset: null, $"it {damage.Problem}", damage.Advice),
         DiskFailedException failure =>
             Report(call, failure.File, failure.Offset, $"{failure.Operation} failed, {failure.Cause}", RestoreOrRejoin),
-        _ => throw new CommandException(ExitCode.ClusterNotHealthy, $"Error:  {problem.Message}"),
+        _ => throw CommandException.Error(ExitCode.ClusterNotHealthy, problem.Message),
     };
 
     private static int Report(Invocation call, string file, long? offset, string problem, string advice)

@@ -40,15 +40,15 @@ internal sealed class CopyCommand(Invocation call, IMirror mirror)
     /// <exception cref="CommandException"><c>--to</c> is missing.</exception>
     public static NetcdClientOptions TargetOf(Invocation call, NetcdClientOptions source) => call.Flags.Text("to").Length > 0
         ? TargetCluster.OptionsOf(call, source)
-        : throw new CommandException(ExitCode.BadArguments, "Error:  --to required: client URLs of the cluster to copy to");
+        : throw CommandException.Error(ExitCode.BadArguments, "--to required: client URLs of the cluster to copy to");
 
     private void RefuseDeletions(MirrorDiff diff)
     {
         if (ListForeign(diff) is [var first, ..] foreign)
         {
-            throw new CommandException(
+            throw CommandException.Error(
                 ExitCode.BadArguments,
-                $"Error:  the destination has {Pluralizer.Keys(foreign.Count)} that the source lacks, such as "
+                $"the destination has {Pluralizer.Keys(foreign.Count)} that the source lacks, such as "
                     + $"{SingleLine.Escape(first.FullKey(mirror.TargetTop))}. To delete such keys, add --delete. To keep them, copy to "
                     + "another place with --to-key.\nNothing was changed.");
         }

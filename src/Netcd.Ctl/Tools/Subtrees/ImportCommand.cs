@@ -58,7 +58,7 @@ internal static class ImportCommand
     /// <exception cref="CommandException">The number is less than 1.</exception>
     public static int ClientsOf(Invocation call) => call.Flags.Number("c") is >= 1 and <= int.MaxValue and var clients
         ? (int)clients
-        : throw new CommandException(ExitCode.BadArguments, $"Error:  -c {call.Flags.Text("c")}: at least one client has to write");
+        : throw CommandException.Error(ExitCode.BadArguments, $"-c {call.Flags.Text("c")}: at least one client has to write");
 
     /// <summary>
     /// Applies the changes and shows the progress: key deletions in parallel, then directory changes in order, then key writes in

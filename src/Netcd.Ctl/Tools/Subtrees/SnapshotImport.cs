@@ -58,7 +58,7 @@ internal static class SnapshotImport
         foreach (var path in call.Flags.List("hidden").Prepend("/"))
         {
             var node = store.Peek(top.Append(Encoding.UTF8.GetBytes(path)))
-                ?? throw new CommandException(ExitCode.ServerError, $"Error:  there is no key {path} in {file}");
+                ?? throw CommandException.Error(ExitCode.ServerError, $"there is no key {path} in {file}");
             Add(keys, node, top);
         }
 

@@ -32,7 +32,7 @@ internal sealed class UndoReport(Invocation call)
 
     /// <summary>Ends the command before its first write. A dry run goes on.</summary>
     public void Refuse(int exitCode, string reason) =>
-        Note(IsDryRun ? $"Note: {reason}" : throw new CommandException(exitCode, $"Error:  {reason}\nNothing was changed."));
+        Note(IsDryRun ? $"Note: {reason}" : throw CommandException.Error(exitCode, $"{reason}\nNothing was changed."));
 
     /// <summary>Makes a silent dry run, which passes each key with its present and its wanted value to a function.</summary>
     public async Task RehearseAsync(Action<string, byte[]?, byte[]?> onChange, Func<Task> undo)

@@ -37,7 +37,7 @@ internal sealed class DiskUsageCommand(Invocation call, string prefix)
 
     private static int NumberOf(Invocation call, string flag) => call.Flags.Number(flag) is >= 0 and <= int.MaxValue and var number
         ? (int)number
-        : throw new CommandException(ExitCode.BadArguments, $"Error:  --{flag} {call.Flags.Text(flag)} is out of range; give 0 or more");
+        : throw CommandException.Error(ExitCode.BadArguments, $"--{flag} {call.Flags.Text(flag)} is out of range; give 0 or more");
 
     private async Task<int> RunAsync()
     {
@@ -67,7 +67,7 @@ internal sealed class DiskUsageCommand(Invocation call, string prefix)
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
-            throw new CommandException(ExitCode.BadArguments, $"Error:  {problem.Message}");
+            throw CommandException.Error(ExitCode.BadArguments, problem.Message);
         }
 
         Print("v3", counter);

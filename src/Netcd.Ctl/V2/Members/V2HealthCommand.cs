@@ -147,7 +147,7 @@ internal static class V2HealthCommand
         }
         catch (CommandException unusable)
         {
-            throw new CommandException(ExitCode.ServerError, $"Error:  {unusable.Message}");
+            throw CommandException.Error(ExitCode.ServerError, unusable.Message);
         }
     }
 

@@ -24,7 +24,7 @@ internal static class ExecWatchCommand
     {
         if (call.Arguments.Count < 2)
         {
-            throw new CommandException(ExitCode.BadArguments, "Error:  key and command to exec required");
+            throw CommandException.Error(ExitCode.BadArguments, "key and command to exec required");
         }
 
         var key = V2KeyInvocation.KeyOf(call);

@@ -130,7 +130,7 @@ internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived
             "To run on the old volumes, stop whatever else creates or uses the new claims, such as a GitOps tool or a deployment. "
                 + "Then delete the new claims; their volumes are kept:",
             [
-                .. claims.SelectMany(static claim => new[] { claim.Present, claim.Wanted }).OfType<StoredObject>().Select(static one => one.Volume)
+                .. claims.SelectMany(static claim => new[] { claim.Present, claim.Wanted }).Select(static one => one?.Volume)
                     .OfType<ObjectKey>().Select(static volume => UndoSteps.Retain(volume.Name)),
                 .. users.Select(user => UndoSteps.Kubectl([.. delete, "--cascade=orphan", user.Set.KindAndName])),
                 UndoSteps.Kubectl(

@@ -1,6 +1,5 @@
 using Netcd.Ctl.Tools.Past;
 using Netcd.Server.Backup.Archive;
-using Netcd.Server.Backup.Reading;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 

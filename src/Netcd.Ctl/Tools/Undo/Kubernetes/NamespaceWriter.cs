@@ -76,9 +76,8 @@ internal sealed class NamespaceWriter(Invocation call, Registry registry, List<P
     private async Task ReadNamespaceAsync(bool mayBeMissing) =>
         _spaceRevision = (await registry.GetActiveNamespaceAsync(_space.Key))?.Pair.ModRevision ?? (mayBeMissing
             ? 0
-            : throw new CommandException(
-                ExitCode.ServerError,
-                $"Error:  namespace {_space.Key.Name} was deleted meanwhile. Stop whatever deletes it."));
+            : throw CommandException.Error(
+                ExitCode.ServerError, $"namespace {_space.Key.Name} was deleted meanwhile. Stop whatever deletes it."));
 
     /// <summary>Each object has a nested transaction, so that one that exists again does not hold back the others.</summary>
     private async Task CreateAsync(IReadOnlyList<PlannedObject> batch)

@@ -10,7 +10,7 @@ internal static class PendingDeletions
     {
         var claims = await context.Registry.ListAsync(ObjectKey.Claims, space.Name).ToListAsync();
         var safe = claims.Where(claim => isNamespaceActive && !claim.IsTerminating).Select(static claim => claim.Key).ToHashSet();
-        var ofUnsafe = claims.Where(claim => !safe.Contains(claim.Key)).Select(static one => one.Volume).ToHashSet(); // For an encrypted one.
+        var ofUnsafe = claims.Where(claim => !safe.Contains(claim.Key)).Select(static one => one.Volume).ToHashSet(); // If it is encrypted.
         var commands = await context.Registry.ListAsync(ObjectKey.Volumes, space: "")
             .Where(volume => !ClaimRules.IsRetained(volume) && (ofUnsafe.Contains(volume.Key)
                 || (ClaimRules.HolderOf(volume) is { } holder && holder.Namespace == space.Name && !safe.Contains(holder))))

@@ -13,7 +13,8 @@ internal sealed class ResourceRules(UndoContext context, ArchivedNamespace archi
     private static readonly string[] SandboxStatus = ["podIP", "podIPs", "conditions", "containerStatuses", "initContainerStatuses"];
 
     private readonly Dictionary<ObjectKey, string[]?> _versions = [];
-    private readonly HashSet<string> _selectingServices = [.. archived.Objects.Where(static one => one.HasSelector).Select(static service => service.Key.Name)];
+    private readonly HashSet<string> _selectingServices =
+        [.. archived.Objects.Where(static one => one.HasSelector).Select(static service => service.Key.Name)];
 
     public async Task ApplyAsync(PlannedObject planned)
     {

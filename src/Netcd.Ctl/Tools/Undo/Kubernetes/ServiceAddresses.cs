@@ -74,9 +74,9 @@ internal sealed class ServiceAddresses(Registry registry)
                 bitmap = await registry.GetAsync(first.Stored.Key) is { } stored && new RangeAllocation(stored) is var next
                     && next.Range == first.Range && (next.Bits & needed).IsZero
                     ? next
-                    : throw new CommandException(
+                    : throw CommandException.Error(
                         ExitCode.ServerError,
-                        "Error:  an address or node port of the namespace was given out just now. Repeat the command to see which.");
+                        "an address or node port of the namespace was given out just now. Repeat the command to see which.");
             }
         }
     }

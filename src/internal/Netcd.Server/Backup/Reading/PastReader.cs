@@ -50,7 +50,7 @@ public sealed class PastReader(TimelineList timelines, TimelineChoice choice, st
     /// <param name="v2Key">The v2 key or directory; null for none.</param>
     /// <param name="period">A null leaves that side open.</param>
     /// <param name="list">Returns whether the change is a part of the answer.</param>
-    /// <exception cref="ArchiveException">The period goes beyond the backup's end, or the answer is empty and a part is missing.</exception>
+    /// <exception cref="ArchiveException">The period goes beyond the end, or the answer is empty and a part is missing.</exception>
     public IReadOnlyList<string> ListChanges(
         KeyRange? range, byte[]? v2Key, (DateTimeOffset? Since, DateTimeOffset? Until) period, Func<ReplayedChange, bool> list)
     {

@@ -122,7 +122,8 @@ public sealed class ExactCopyTests(BothApisFixture members) : IClassFixture<Both
         obstacle.Delete();
         Assert.Equal(0, (await Member.RunV2Async("export", "/private", link)).ExitCode);
         Assert.Equal((UnixFileMode)0b110_110_000, File.GetUnixFileMode(ExportFile));
-        Assert.Equal("{\n  \"k\": \"v\"\n}\n", await File.ReadAllTextAsync(ExportFile));
+        Assert.Equal(
+            "{\n  \"\": {\n    \"dir\": true,\n    \"api\": \"v2\"\n  },\n  \"k\": \"v\"\n}\n", await File.ReadAllTextAsync(ExportFile));
     }
 
     [Fact]

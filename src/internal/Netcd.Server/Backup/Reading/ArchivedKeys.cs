@@ -67,24 +67,14 @@ public sealed class ArchivedKeys
         var own = new ClusterPosition(_store.CurrentRevision, V2Index: null) { TimelineId = ClusterTimeline.ReadTag(_markers)?.TimelineId };
         using var archive = ArchiveStore.Open(
             _archive.ForReading(RetryTimeout, (_, time) => Task.Delay(time, cancellationToken).Wait(cancellationToken)), _time);
-        var roomBytes = Math.Min(
-            Math.Min(_options.Memory.LimitBytes, _options.Heap.MeasureFreeForRequests()) / MemoryPerByte,
-            DiskReserve.ForScratch.RoomIn(DataCopy.Files, _options.DataDirectory) / 2);
-        using var state = Open(new TimelineList(archive), own, pointInTime, bytes =>
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            if (Interlocked.Add(ref roomBytes, -bytes) < 0)
-            {
-                throw new IOException($"The backup is too large for the memory or the disk that this member has free. {Advice}");
-            }
-        });
+        using var state = Open(new TimelineList(archive), own, pointInTime, cancellationToken);
         var keys = new List<ArchivedKey>();
-        var keyRoomBytes = _options.Memory.UnsavedBytesMax;
+        var roomBytes = _options.Memory.UnsavedBytesMax;
         foreach (var record in state.ReadKeys(range, state.Point.Revision, seek: null))
         {
             var fields = record.ReadFields();
-            keyRoomBytes -= fields.Key.Length + fields.Value.Length + KeyOverheadBytes;
-            keys.Add(keyRoomBytes >= 0
+            roomBytes -= fields.Key.Length + fields.Value.Length + KeyOverheadBytes;
+            keys.Add(roomBytes >= 0
                 ? new ArchivedKey(fields.Key.ToArray(), fields.Value.ToArray(), fields.Lease)
                 : throw new IOException($"The folder is too large for the console. {Advice}"));
         }
@@ -93,19 +83,38 @@ public sealed class ArchivedKeys
     }
 
     /// <summary>It reads no deleted object: those may be older than the retention, and only the bucket's owner may have them.</summary>
-    private PastState Open(TimelineList timelines, ClusterPosition own, PointInTime pointInTime, Action<long> onRead)
+    private PastState Open(TimelineList timelines, ClusterPosition own, PointInTime pointInTime, CancellationToken cancellationToken)
     {
         try
         {
             var choice = new TimelineChoice.Named(timelines.All.FirstOrDefault(one => one.Key == own.TimelineId)?.Key
                 ?? throw new ArchiveException("The backup has nothing of this cluster yet."));
-            return new PastReader(timelines, choice, _options.DataDirectory) { TimeFlag = "the time", CountReads = () => (onRead, null) }
-                .Open(pointInTime, own);
+            var reader = new PastReader(timelines, choice, _options.DataDirectory)
+            {
+                TimeFlag = "the time",
+                CountReads = () => (LimitReads(cancellationToken), null),
+            };
+            return reader.Open(pointInTime, own);
         }
         catch (ArchiveException failure) when (_archive.MayBeCuredByDeleted(failure))
         {
             throw new ArchiveException($"{failure.Message} The bucket keeps deleted objects. Use \"netcdctl undo --include-deleted\".");
         }
+    }
+
+    private Action<long> LimitReads(CancellationToken cancellationToken)
+    {
+        var roomBytes = Math.Min(
+            Math.Min(_options.Memory.LimitBytes, _options.Heap.MeasureFreeForRequests()) / MemoryPerByte,
+            DiskReserve.ForScratch.RoomIn(DataCopy.Files, _options.DataDirectory) / 2);
+        return bytes =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (Interlocked.Add(ref roomBytes, -bytes) < 0)
+            {
+                throw new IOException($"The backup is too large for the memory or the disk that this member has free. {Advice}");
+            }
+        };
     }
 }
 

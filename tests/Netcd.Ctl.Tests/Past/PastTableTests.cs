@@ -64,6 +64,12 @@ public sealed class PastTableTests(BackupSources sources) : IClassFixture<Backup
     }
 
     [Fact]
+    public async Task A_diff_with_another_cluster_says_that_this_writes_another_timeline() => Assert.Contains(
+        "The cluster writes history ",
+        (await sources.Emptied.RunAsync("diff", "/app/", "--revision", "3", "--backup-url", sources.PathOf("current"))).Errors,
+        StringComparison.Ordinal);
+
+    [Fact]
     public async Task A_list_of_changes_says_which_part_of_its_period_is_missing()
     {
         string[] changes = ["archive", "changes", "/app/", "--backup-url"];

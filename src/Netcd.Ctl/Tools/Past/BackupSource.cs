@@ -215,6 +215,7 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
         {
             _hasNoted = true;
             call.Console.Errors.WriteLine($"Note: this reads the {(api is null ? "v2 and v3" : $"v{(int)api}")} keys of {Coverage}."
+                + (_ownTimeline is { } own && own != Coverage.TimelineId ? $" The cluster writes history {own}." : "")
                 + (IsCurrent && session.Timelines.Count > 1 ? " For another timeline, give --history." : ""));
             call.Console.Errors.Flush();
         }

@@ -1,12 +1,13 @@
 using System.Collections;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
+using Netcd.Ctl.Dispatch;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Archive;
 using Netcd.Ctl.Tools.Certificates;
 using Netcd.Ctl.Tools.Diagnosis;
 using Netcd.Ctl.Tools.Migration;
-using Netcd.Ctl.Tools.Past;
+using Netcd.Ctl.Tools.Reading;
 using Netcd.Ctl.Tools.Recovery;
 using Netcd.Ctl.Tools.Subtrees;
 using Netcd.Ctl.Tools.Trial;
@@ -32,9 +33,10 @@ internal static class Program
     [
         RecoveryCommands.Backup, V2HealthCommand.Command, .. V2KeyCommands.All, .. V2WatchCommands.All,
         V2MemberCommands.Group, V2UserCommands.Group, V2RoleCommands.Group, V2AuthToggleCommands.Group,
-        .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command, BenchCommand.Command,
-        DiskUsageCommand.Command, MigrateCommand.Command, ArchiveCommands.Group, UndoCommand.Command, V2HealthCommand.EndpointGroup,
-        ScrubCommand.Command, CertCommands.Group, TrialCommands.Group, DiffCommand.Command,
+        ExportCommand.Command, .. SubtreeCommands.All, .. RecoveryCommands.Others, DoctorCommand.Command, TopCommand.Command,
+        BenchCommand.Command, DiskUsageCommand.Command, MigrateCommand.Command, ArchiveCommands.GroupWith(ChangesCommand.Command),
+        UndoCommand.Command, V2HealthCommand.EndpointGroup, ScrubCommand.Command, CertCommands.Group, TrialCommands.Group,
+        DiffCommand.Command,
     ];
 
     private static async Task<int> Main(string[] args)
@@ -68,8 +70,11 @@ internal static class Program
         {
             return await DispatchAsync(name, arguments, console, variables);
         }
-        catch (CommandException problem)
+        catch (Exception failure) when (failure.GetBaseException() is OutOfMemoryException || failure is CommandException)
         {
+            // The binary has no stack traces, so the runtime would print only addresses.
+            var problem = failure as CommandException ?? CommandException.Usage(
+                "there is not enough memory for this command. Give it fewer keys, or run it where netcdctl gets more memory");
             await console.Output.FlushAsync();
             await console.Errors.WriteLineAsync(problem.Message);
             return problem.ExitCode;
@@ -93,7 +98,7 @@ internal static class Program
         (var command, var isV3, arguments, var api) = await new ApiSelector(v2, v3).SelectAsync(arguments, console, variables);
         if (isV3)
         {
-            return await new V3CommandLineTool(v3) { Map = map }.RunAsync(arguments, console, variables);
+            return await new V3CommandLineTool(v3) { Map = map, Api = api }.RunAsync(arguments, console, variables);
         }
 
         var isOwn = command is { IsEtcdctlCommand: false };

@@ -6,7 +6,7 @@ namespace Netcd.Ctl.Connections;
 /// <summary>The rule for the API of a line that both can run: <c>--api</c>, then <c>ETCDCTL_API</c>, then the cluster.</summary>
 internal static class ApiChoice
 {
-    /// <summary><see cref="ApiSelector"/> reads it, wherever it stands, into <see cref="Invocation.Api"/>.</summary>
+    /// <summary><c>ApiSelector</c> reads it, wherever it stands, into <see cref="Invocation.Api"/>.</summary>
     public static CommandFlag Flag { get; } =
         new(FlagKind.Text, "api", "2 or 3: the API whose keys are meant (default: ETCDCTL_API, or the one that the cluster uses)")
         {
@@ -18,7 +18,7 @@ internal static class ApiChoice
     {
         "2" or "v2" or "V2" => EtcdApi.V2,
         "3" or "v3" or "V3" => EtcdApi.V3,
-        _ => throw new CommandException(ExitCode.BadArguments, $"Error:  --api is 2 or 3, not {SingleLine.Escape(flag)}"),
+        _ => throw CommandException.Error(ExitCode.BadArguments, $"--api is 2 or 3, not {SingleLine.Escape(flag)}"),
     };
 
     /// <exception cref="CommandException">The API is unknown.</exception>
@@ -34,9 +34,7 @@ internal static class ApiChoice
     /// <summary>Chooses for one of netcdctl's own commands.</summary>
     /// <param name="call">The invocation.</param>
     /// <param name="only">The API that alone can run the line, if any. The command refuses an <c>--api</c> that contradicts it.</param>
-    /// <param name="subject">What the command is about.</param>
     /// <exception cref="CommandException">The variable is invalid, or the cluster does not tell.</exception>
-    public static async Task<EtcdApi> ChooseAsync(
-        Invocation call, EtcdApi? only = null, CommandSubject subject = CommandSubject.KeysOrUsers) =>
-        call.Api ?? only ?? OfVariable(call.Variables) ?? await ClusterApi.FindAsync(call, subject);
+    public static async Task<EtcdApi> ChooseAsync(Invocation call, EtcdApi? only = null) =>
+        call.Api ?? only ?? OfVariable(call.Variables) ?? await ClusterApi.FindAsync(call, CommandSubject.KeysOrUsers);
 }

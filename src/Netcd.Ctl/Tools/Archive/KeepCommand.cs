@@ -1,5 +1,6 @@
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Tools.Recovery;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Keeping;
 
@@ -22,7 +23,7 @@ internal static class KeepCommand
         var (name, pointInTime) = (call.Argument(index: 0, "a name is required"), ArchiveFlags.PointInTimeOf(call));
         ArchiveFlags.RefuseDeleted(call);
         return !KeptPoints.IsValidName(name)
-            ? throw ArchiveFlags.Error($"the name of a kept point has {KeptPoints.NameRule}")
+            ? throw CommandException.Usage($"the name of a kept point has {KeptPoints.NameRule}")
             : ArchiveSession.RunAsync(call, session => Task.FromResult(Keep(call, session, name, pointInTime)));
     }
 
@@ -31,23 +32,21 @@ internal static class KeepCommand
         var points = new KeptPoints(session.Store);
         if (points.ListObjects(name).Count > 0)
         {
-            throw ArchiveFlags.Error(
+            throw CommandException.Usage(
                 $"the backup has a kept point {name}, or the start of one. Choose another name, or run "
                     + $"\"netcdctl archive delete --kept {name}\" first");
         }
 
         // Who keeps a point before an upgrade relies on its being today's.
-        var timeline = session.ReadHistory();
-        var span = pointInTime.FindVouchedIn(session.Store, timeline);
-        var state = new BackupState(timeline, Heartbeat.Read(session.Store, span), Verification: null, [], call.Clock.GetUtcNow());
-        if (!pointInTime.IsChosen && !state.IsCurrent)
+        var reader = session.OpenReader(ownTimeline: null, ArchiveSession.ScratchFolder);
+        if (!pointInTime.IsChosen && reader.Coverage is { IsCurrent: false, End: var end })
         {
-            throw ArchiveFlags.Error(
-                $"the backup is not current: it is complete only until {state.End}. To keep that moment, give --at {state.End.TimeText}");
+            throw CommandException.Usage(
+                $"the backup is not current: it is complete only until {end}. To keep that moment, give --at {end.TimeText}");
         }
 
-        using var replay = session.Replay(span, pointInTime, ArchiveSession.ScratchFolder);
-        var kept = KeptPointState.Read(session.Store, points.Add(name, span, replay));
+        using var state = reader.Open(pointInTime, cluster: null);
+        var kept = KeptPointState.Read(session.Store, points.Add(name, state.Span, state.Replay));
         if (kept.Fault is { } fault)
         {
             throw fault;

@@ -1,8 +1,7 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Printing;
 using Netcd.Ctl.Tools.Past;
-using Netcd.Ctl.Tools.Recovery;
-using Netcd.Ctl.Tools.Undo.Sources;
 
 namespace Netcd.Ctl.Tools.Undo;
 
@@ -33,7 +32,7 @@ internal sealed class UndoReport(Invocation call)
 
     /// <summary>Ends the command before its first write. A dry run goes on.</summary>
     public void Refuse(int exitCode, string reason) =>
-        Note(IsDryRun ? $"Note: {reason}" : throw new CommandException(exitCode, $"Error:  {reason}\nNothing was changed."));
+        Note(IsDryRun ? $"Note: {reason}" : throw CommandException.Error(exitCode, $"{reason}\nNothing was changed."));
 
     /// <summary>Makes a silent dry run, which passes each key with its present and its wanted value to a function.</summary>
     public async Task RehearseAsync(Action<string, byte[]?, byte[]?> onChange, Func<Task> undo)
@@ -107,13 +106,13 @@ internal sealed class UndoReport(Invocation call)
         }
     }
 
-    public void NoteNeverExisted(string source, string key, UndoPoint point) => Note(
-        $"Note: {SingleLine.Escape(key)} is neither in {source} at {point}, nor in the cluster now. Check the name, --api and the point "
-            + "in time.");
+    public static CommandException NeverExisted(PastSource source, string key) => CommandException.Usage(
+        $"{SingleLine.Escape(key)} is neither in {source.Name} at {source.Point}, nor in the cluster now. Check the name, --api and the "
+            + "point in time");
 
     /// <param name="point">The point in time.</param>
     /// <param name="lastStep">Ends the output; null for none.</param>
-    public int Finish(UndoPoint point, string? lastStep)
+    public int Finish(PastPoint point, string? lastStep)
     {
         var keys = Pluralizer.Keys(Changes);
         if (!call.WantsJson)

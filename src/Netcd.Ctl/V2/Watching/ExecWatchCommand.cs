@@ -5,7 +5,8 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Netcd.Client.Keys;
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.V2.Keys;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
 using Netcd.Platform;
 
 namespace Netcd.Ctl.V2.Watching;
@@ -23,7 +24,7 @@ internal static class ExecWatchCommand
     {
         if (call.Arguments.Count < 2)
         {
-            throw new CommandException(ExitCode.BadArguments, "Error:  key and command to exec required");
+            throw CommandException.Error(ExitCode.BadArguments, "key and command to exec required");
         }
 
         var key = V2KeyInvocation.KeyOf(call);

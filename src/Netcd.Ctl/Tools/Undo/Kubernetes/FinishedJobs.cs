@@ -1,3 +1,4 @@
+using Netcd.Ctl.Tools.Past;
 using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
@@ -10,7 +11,7 @@ internal static class FinishedJobs
     {
         var open = objects
             .Where(static one => one is { State: UndoState.Create, Key.Resource: "jobs" or "pods", Wanted.IsReadable: true }
-                && !ResourceRules.HasFinished(one.Wanted))
+                && !one.Wanted.HasFinished)
             .ToDictionary(static one => one.Key);
         if (open.Count == 0)
         {
@@ -25,7 +26,7 @@ internal static class FinishedJobs
                 // The kubelet ends a terminating pod as succeeded or failed.
                 var later = context.Registry.Keys.Decode(change.Pair);
                 var isDeleted = change.IsDeletion || later.IsTerminating;
-                if ((isDeleted || ResourceRules.HasFinished(later)) && open.Remove(later.Key, out var planned) && !isDeleted)
+                if ((isDeleted || later.HasFinished) && open.Remove(later.Key, out var planned) && !isDeleted)
                 {
                     finished.Add(planned);
                 }
@@ -38,7 +39,8 @@ internal static class FinishedJobs
             context.Steps.Add($"A job or pod that comes back may have finished since, and would then run twice. {damage.Message}");
         }
 
-        foreach (var job in open.Values.Where(one => !context.Source.IsCurrent && one.Key.Resource == "jobs"))
+        var hasEnded = context.Source is { IsCurrent: false } or BackupSource { Coverage.IsCurrent: false };
+        foreach (var job in open.Values.Where(one => hasEnded && one.Key.Resource == "jobs"))
         {
             job.Conflict($"{context.Source.Name} cannot tell whether it has finished since", context.AllowsConflicts);
         }

@@ -1,0 +1,69 @@
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Past;
+using Netcd.Ctl.Tools.Subtrees;
+
+namespace Netcd.Ctl.Tools.Reading;
+
+/// <summary>The <c>export</c> command, which writes a subtree as JSON or YAML.</summary>
+internal static class ExportCommand
+{
+    public static Command Command { get; } = new("export", "export a directory recursively to a file or standard output")
+    {
+        Arguments = "<key> [file]",
+        Description = SubtreeCommands.HiddenKeysNote,
+        IsEtcdctlCommand = false,
+        Flags =
+        [
+            ApiChoice.Flag, new(FlagKind.Switch, "yaml, y", "write YAML and not JSON, as for a file whose name ends in .yaml"),
+            .. PastExport.Flags,
+        ],
+        Activity = "exporting",
+        Run = RunAsync,
+    };
+
+    /// <summary>Leaves out the keys whose bytes a file for the v2 API cannot hold, and returns the exit code.</summary>
+    public static async Task<int> WriteV2Async(Invocation call, string top, string name, IReadOnlyList<SubtreeEntry> entries)
+    {
+        var isUnreadable = entries.ToLookup(static entry => entry.IsUnreadable);
+        foreach (var entry in isUnreadable[true])
+        {
+            var key = $"{top.TrimEnd('/')}/{entry.Path}".TrimEnd('/');
+            call.Console.Errors.WriteLine($"Not exported: {InvalidUtf8.Show(key)}: {InvalidUtf8.Reason}.");
+        }
+
+        await ExportFile.WriteKeysAsync(call, EtcdApi.V2, name, isUnreadable[false].ToAsyncEnumerable());
+        return isUnreadable.Contains(true) ? ExitCode.ServerError : ExitCode.Success;
+    }
+
+    private static async Task<int> RunAsync(Invocation call)
+    {
+        if (ExportFile.PathOf(call) == "-")
+        {
+            call.Console.Progress.YieldToData();
+        }
+
+        return await (PastExport.Flags.AreGiven(call) ? PastExport.RunAsync(call)
+            : await ApiChoice.ChooseAsync(call) == EtcdApi.V3 ? ExportV3Async(call)
+            : ExportV2Async(call));
+    }
+
+    private static async Task<int> ExportV2Async(Invocation call)
+    {
+        var top = V2KeyInvocation.KeyOf(call);
+        using var cluster = await V2Session.OpenAsync(call);
+        using var subtree = Subtree.In(cluster, top);
+        return await WriteV2Async(call, top, top, await subtree.ReadAsync(call, cluster.TimeoutToken));
+    }
+
+    private static async Task<int> ExportV3Async(Invocation call)
+    {
+        var directory = call.Argument(index: 0, "key required");
+        using var client = V3Clients.Open(call);
+        var subtree = new V3Subtree(client, directory, call.Console.Progress);
+        await SkippedV3Keys.NoteAsync(call, client, subtree.Prefix);
+        await ExportFile.WriteKeysAsync(call, EtcdApi.V3, subtree.Name, subtree.StreamAsync());
+        return ExitCode.Success;
+    }
+}

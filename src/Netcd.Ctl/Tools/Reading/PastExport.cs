@@ -1,0 +1,103 @@
+using Netcd.Client.V3;
+using Netcd.Client.V3.Keys;
+using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Connections;
+using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Kubernetes;
+using Netcd.Ctl.Tools.Past;
+using Netcd.Ctl.Tools.Subtrees;
+
+namespace Netcd.Ctl.Tools.Reading;
+
+/// <summary>The <c>export</c> command for a point in time, or for Kubernetes' objects.</summary>
+internal static class PastExport
+{
+    public static IReadOnlyList<CommandFlag> Flags { get; } =
+    [
+        .. PastFlags.Source, .. PastFlags.Objects, PastFlags.ShowSecrets,
+        new(FlagKind.Switch, "manifests", "write Kubernetes objects for kubectl apply, and not keys for import"),
+    ];
+
+    public static async Task<int> RunAsync(Invocation call)
+    {
+        var request = PastRequest.Parse(call);
+        var directory = call.Argument(index: 0, "key required");
+        var prefix = ArgumentBytes.Encode(V3Subtree.PrefixOf(directory));
+        var (range, top) = (V3KeyRange.Prefix(prefix), V2KeyInvocation.KeyOf(call));
+        using var cluster = request.NamesCopy ? null : V3Clients.Open(call);
+        return await request.ReadAsync(cluster, prefix, async source => await (request.FindApi(source, range) == EtcdApi.V2
+            ? ExportCommand.WriteV2Async(
+                call, top, $"{top} at {source.Point}", PastV2Keys.List(source, top, request.Point.Time, withHidden: false))
+            : ExportV3Async(call, directory, await PastKeys.OfAsync(call, range, source), source, cluster)));
+    }
+
+    private static async Task<int> ExportV3Async(
+        Invocation call, string directory, PastKeys keys, PastSource source, NetcdV3Client? cluster)
+    {
+        var (top, isManifests) = ($"{V3Subtree.NameOf(V3Subtree.PrefixOf(directory))} at {source.Point}", call.Flags.Switch("manifests"));
+        var isShown = call.Console.IsOutputTerminal && ExportFile.PathOf(call) == "-";
+        var prefix = keys.Registry?.Prefix ?? V3Subtree.PrefixOf(directory);
+        if (keys.Registry is null && !isManifests && !isShown) // Nothing has to be checked before the first key is written.
+        {
+            await ExportFile.WriteKeysAsync(call, EtcdApi.V3, top, EntriesOfAsync(source.StreamAsync(keys.Selection)));
+            return ExitCode.Success;
+        }
+
+        var pairs = (await source.ReadAsync(keys.Selection)).ToList();
+        if (pairs is [] && isManifests && directory != "")
+        {
+            var one = V3KeyRange.Of(ArgumentBytes.Encode(directory));
+            pairs.AddRange(await source.ReadAsync(KeySelection.Of(one)));
+            keys = keys with { Argument = one.Key };
+        }
+
+        if (keys.FindAbsent(pairs.Select(static pair => pair.Key)) is { } absent)
+        {
+            throw new CommandException(ExitCode.ServerError, $"There is no {absent} in {top}. {keys.NameAdvice}.");
+        }
+
+        // A masked Secret would replace the real one when the export is applied, so a file and a pipe get the values.
+        if (isShown && pairs.Exists(one => keys.Hides(call, one)))
+        {
+            throw CommandException.Usage(
+                "the export would show the values of Secrets on this terminal. Give a file, or add --show-secrets");
+        }
+
+        if (isManifests)
+        {
+            return await new ManifestExport(call, keys, source).WriteAsync(pairs, top);
+        }
+
+        if (pairs.RemoveAll(pair => !pair.Key.Span.StartsWith(ArgumentBytes.Encode(prefix))) is > 0 and var outside)
+        {
+            call.Console.Errors.WriteLine($"Left out: {Pluralizer.Keys(outside)} below {RegistryKeys.OpenShiftPrefix}. "
+                + "For those, repeat the command with that prefix.");
+        }
+
+        await ExportFile.WriteKeysAsync(call, EtcdApi.V3, top, EntriesOfAsync(pairs.ToAsyncEnumerable()));
+        return ExitCode.Success;
+
+        // A key gets the TTL for which its lease was granted. One whose lease is unknown must still expire.
+        async IAsyncEnumerable<SubtreeEntry> EntriesOfAsync(IAsyncEnumerable<KeyValue> stored)
+        {
+            var (start, ttls) = (ArgumentBytes.Encode(prefix).Length, new Dictionary<long, long?> { [0] = null });
+            await foreach (var pair in stored)
+            {
+                if (!ttls.TryGetValue(pair.Lease, out var ttl))
+                {
+                    var lease = new LeaseTimeToLiveRequest { ID = pair.Lease };
+                    var granted = source.TtlOf(lease.ID)
+                        ?? (cluster is null ? 0 : (await cluster.Leases.TimeToLiveAsync(lease)).GrantedTTL);
+                    ttl = ttls[pair.Lease] = Math.Max(1, granted);
+                    if (granted <= 0)
+                    {
+                        call.Console.Errors.WriteLine($"Note: the lease {pair.Lease:x} has ended, so the ttl of its keys is 1.");
+                    }
+                }
+
+                yield return new(ArgumentBytes.Decode(pair.Key.Span[start..]), ArgumentBytes.Decode(pair.Value.Span), ttl);
+            }
+        }
+    }
+}

@@ -50,6 +50,9 @@ public sealed class ReferenceTests
             "Netcd.Server", "Netcd.Platform", "Netcd.Srv", "Netcd.S3", "Netcd.AzureBlobs", "Netcd.Kubernetes",
         ],
 
+        // The backup agent, which writes a member's backup as a client of etcd.
+        ["Netcd.Agent"] = ["Netcd.Wire", "Netcd.Raft", "Netcd.Mvcc", "Netcd.Disk", "Netcd.Server"],
+
         // The v3 API.
         ["Netcd.Api.V3"] =
             ["Netcd.Wire", "Netcd.GoText", "Netcd.Raft", "Netcd.Store.V2", "Netcd.Mvcc", "Netcd.Http", "Netcd.Server", "Netcd.Platform"],
@@ -75,7 +78,7 @@ public sealed class ReferenceTests
         [
             "Netcd.Client", "Netcd.Console", "Netcd.GoText", "Netcd.Raft", "Netcd.Store.V2", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk",
             "Netcd.Transport", "Netcd.Server", "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd.Client.V3", "Netcd.Platform",
-            "Netcd.Srv", "Netcd.S3", "Netcd.AzureBlobs",
+            "Netcd.Srv", "Netcd.S3", "Netcd.AzureBlobs", "Netcd.Agent",
         ],
 
         // Its package carries the executable.

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Netcd.Api.Metrics;
 using Netcd.Http;
 using Netcd.Http.Responses;
-using Netcd.Server.Backup.Agent;
 
 namespace Netcd.Agent;
 

@@ -8,7 +8,6 @@ using Netcd.Hosting;
 using Netcd.Http.Accepting;
 using Netcd.Logging;
 using Netcd.Platform;
-using Netcd.Server.Backup.Agent;
 using Netcd.Server.Logging;
 using Netcd.Server.Metrics;
 using Netcd.Tls;

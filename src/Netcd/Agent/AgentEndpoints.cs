@@ -3,7 +3,6 @@ extern alias V3Client;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Netcd.Flags;
-using Netcd.Server.Backup.Agent;
 using Netcd.SharedSource.X509;
 using Netcd.Tls;
 using V3Client::Netcd.Client.V3;

@@ -5,7 +5,6 @@ using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Grpc.Core;
 using Netcd.Rejoining;
-using Netcd.Server.Backup.Agent;
 using V3Client::Netcd.Client.V3;
 using V3Client::Netcd.Client.V3.Connections;
 using V3Client::Netcd.Client.V3.Messages;

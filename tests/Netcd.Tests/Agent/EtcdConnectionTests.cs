@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 using Netcd.Agent;
-using Netcd.Server.Backup.Agent;
 using Netcd.TestKit.Processes;
 
 namespace Netcd.Tests.Agent;

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Agent;
 using Netcd.Api.Metrics;
 using Netcd.Host;
 using Netcd.Host.Ports;

@@ -1,4 +1,4 @@
-using Netcd.Server.Backup.Agent;
+using Netcd.Agent;
 using Netcd.Server.Backup.Archive;
 using Netcd.TestKit;
 

@@ -1,4 +1,4 @@
-using Netcd.Server.Backup.Agent;
+using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Server.Tests.Backup.Agent;

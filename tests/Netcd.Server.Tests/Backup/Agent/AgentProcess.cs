@@ -1,7 +1,7 @@
+using Netcd.Agent;
 using Netcd.Disk.Files;
 using Netcd.Disk.Objects;
 using Netcd.Server.Backup;
-using Netcd.Server.Backup.Agent;
 using Netcd.Server.Scheduling;
 using Netcd.Server.Tests.Running;
 

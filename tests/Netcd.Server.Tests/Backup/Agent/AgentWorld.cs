@@ -1,8 +1,8 @@
 using System.Text;
+using Netcd.Agent;
 using Netcd.Disk.Objects;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Requests;
-using Netcd.Server.Backup.Agent;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Options;
 using Netcd.Server.Tests.Running;

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text;
+using Netcd.Agent;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Requests;
 using Netcd.Server.Backup;
-using Netcd.Server.Backup.Agent;
 using Netcd.Server.Backup.Archive;
 using Netcd.TestKit.Fixtures;
 using Netcd.Wire;

@@ -2,13 +2,13 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using Netcd.Agent;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Persistence;
-using Netcd.Server.Backup.Agent;
 using Netcd.Wire;
 using Netcd.Wire.Buckets;
 

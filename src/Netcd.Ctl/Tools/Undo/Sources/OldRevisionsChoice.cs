@@ -5,7 +5,7 @@ using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Client.V3.Watching;
 using Netcd.Ctl.Connections;
-using Netcd.Server.Backup.Agent;
+using Netcd.Server.Backup;
 
 namespace Netcd.Ctl.Tools.Undo.Sources;
 

@@ -9,7 +9,7 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
     public ChainName Chain => Bases[0].Chain;
 
     /// <summary>Whether a backup agent has written it, which learns of users and roles only from snapshots.</summary>
-    public bool IsByAgent => Bases[0].Index >= Agent.AgentTurn.FirstIndex;
+    public bool IsByAgent => Bases[0].IsByAgent;
 
     /// <inheritdoc cref="BaseName.KeptAs"/>
     public string? KeptAs => Bases[0].KeptAs;

@@ -6,8 +6,13 @@ namespace Netcd.Server.Backup.Archive;
 /// <param name="TakenMs">When it was taken, in Unix time.</param>
 public readonly record struct BaseName(ChainName Chain, ulong Index, long TakenMs)
 {
+    /// <summary>No Raft log gets this far, so an index tells an agent's timeline from a member's.</summary>
+    internal const ulong FirstAgentIndex = 1UL << 62;
+
     /// <summary>The name of the kept point that it is; null for a base of a chain. No segment follows a kept point.</summary>
     public string? KeptAs { get; init; }
+
+    internal bool IsByAgent => Index >= FirstAgentIndex;
 
     internal string ManifestName => $"{Root}{ArchiveStore.BaseFolder}{this}";
 

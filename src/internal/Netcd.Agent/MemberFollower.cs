@@ -1,0 +1,406 @@
+using System.Diagnostics;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Archiving;
+
+namespace Netcd.Agent;
+
+/// <summary>Joins a member's revisions to the timeline, one connection at a time. It decides on gaps and timelines (decision 91).</summary>
+/// <remarks>
+/// Between two connections, anything may have happened to etcd. So a chain continues only if the member repeats its last revisions, or
+/// if a snapshot has the same keys.
+/// </remarks>
+internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline, SnapshotTaker taker, OutageRecorder recorder)
+{
+    /// <summary>An idle backup records its time so often. After a crash, a restore knows that nothing was written until then.</summary>
+    private const long IdleEntryMs = 10 * 60_000;
+
+    private static readonly TimeSpan StatusLagMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StopInterval = TimeSpan.FromMilliseconds(100);
+
+    private readonly UsersWatch _users = new(agent, taker);
+    private readonly SecondOpinion _opinion = new(agent);
+    private readonly HeartbeatWriter _heartbeats = new(agent.Archive, agent.Threads, agent.Time);
+    private Task _feeding = Task.CompletedTask;
+    private long _compactedRevision;
+    private bool _needsSnapshot;
+    private (long TimeMs, UsersVersion? Users)? _unsavedSnapshot;
+
+    /// <summary>Returns when the agent must connect again at once, or has saved its last revisions.</summary>
+    /// <param name="etcd">A member of the turn's cluster.</param>
+    /// <param name="stopping">Asks it to save what etcd has now, and to return.</param>
+    /// <param name="cancellationToken">Ends it at once.</param>
+    public async Task FollowAsync(IEtcdConnection etcd, CancellationToken stopping, CancellationToken cancellationToken)
+    {
+        agent.Folder.RequireRoom(bytes: 0);
+        await SaveBacklogAsync(cancellationToken);
+        var indexBefore = (await etcd.ReadStatusAsync(cancellationToken)).RaftIndex;
+        var header = await etcd.ReadAsync(cancellationToken);
+        var raft = RaftCount.Of(header, indexBefore);
+        if (await FindRestoreAsync(etcd, header, cancellationToken) is { } evidence)
+        {
+            await timeline.LeaveAsync(evidence);
+        }
+
+        // A lower term proves nothing: a member that has caught up by a Raft snapshot reports its old one until the next entry.
+        var overlap = header.Term < timeline.End?.Raft.Term ? null : await FindOverlapAsync(etcd, cancellationToken);
+        if (overlap is null && taker.Pause > TimeSpan.Zero)
+        {
+            throw new SnapshotPauseException(taker.Pause);
+        }
+
+        // The watch begins before the snapshot, so it has nothing to catch up on afterwards.
+        agent.Backlog.Clear();
+        var missed = overlap is null && timeline.Appender is { Replica: var old } ? agent.Backlog.Begin(old.Revision) : null;
+        var position = overlap - 1 ?? header.Revision;
+        await using var feed = new RevisionFeed(etcd, header, agent.Backlog.Begin(position), agent, cancellationToken);
+        _feeding = feed.Completion;
+        try
+        {
+            if (overlap is not null || await JoinBySnapshotAsync(etcd, header.Revision, raft, missed, cancellationToken))
+            {
+                agent.Backlog.Bind(timeline.Appender!.Chain.Name); // An overlap or a snapshot has led here.
+                await ReadFeedAsync(etcd, feed, position, stopping, cancellationToken);
+            }
+        }
+        catch (EtcdException ended) when (ended.NeedsSnapshot || ended.CompactedRevision > Math.Max(_compactedRevision, 0))
+        {
+            _needsSnapshot |= ended.NeedsSnapshot;
+            _compactedRevision = Math.Max(_compactedRevision, ended.CompactedRevision);
+        }
+    }
+
+    /// <summary>Uploads what earlier connections have left, and what the recorder adds meanwhile. That has stopped on return.</summary>
+    private async Task SaveBacklogAsync(CancellationToken cancellationToken)
+    {
+        do
+        {
+            foreach (var queue in agent.Backlog.Queues)
+            {
+                if (timeline.Appender is not { Chain.Name: var chain } appender || agent.Backlog.Timeline != (chain.Cluster, chain.History))
+                {
+                    break;
+                }
+
+                var position = queue.Rewind();
+                var outcome = position > appender.Replica.Revision ? QueueOutcome.Skipped
+                    : await SaveAllAsync(new QueueReader(queue, appender.Replica, position), cancellationToken);
+                if (outcome is QueueOutcome.OtherHistory or QueueOutcome.Differs)
+                {
+                    // The member that is there now decides. The replica may have applied the revision that differs.
+                    agent.Backlog.Unbind();
+                    await timeline.UnloadAsync();
+                    await timeline.LoadAsync(cancellationToken);
+                }
+            }
+        }
+        while (await recorder.StopAsync());
+    }
+
+    /// <summary>Returns the proof that the member's history is not the timeline's, as a clause; null if there is none.</summary>
+    private async Task<string?> FindRestoreAsync(IEtcdConnection etcd, EtcdHeader header, CancellationToken cancellationToken)
+    {
+        if (timeline.End is not var (revision, known))
+        {
+            return null;
+        }
+
+        if (header.Revision < revision)
+        {
+            return $"its revision has gone back from {revision} to {header.Revision}";
+        }
+
+        if (!await IsBelowAsync())
+        {
+            return null;
+        }
+
+        await Task.Delay(StatusLagMax, agent.Time, cancellationToken); // A member may report an index just after it has applied it.
+        return await IsBelowAsync() ? "its Raft log has begun again" : null;
+
+        async Task<bool> IsBelowAsync() =>
+            RaftCount.Of(header, (await etcd.ReadStatusAsync(cancellationToken)).RaftIndex).IndexOverRevision < known.IndexOverRevision;
+    }
+
+    /// <summary>Returns where a watch must start to repeat some of the replica's revisions; null if it takes a snapshot.</summary>
+    private async Task<long?> FindOverlapAsync(IEtcdConnection etcd, CancellationToken cancellationToken)
+    {
+        if (_needsSnapshot || timeline.Appender?.Replica is not { } replica)
+        {
+            return null;
+        }
+
+        // Older etcds drop the deletions of the compacted revision itself. An empty store is the start of every history.
+        var compacted = Math.Max(_compactedRevision, replica.Store.CompactedRevision);
+        var start = Math.Max(replica.FindOverlap(), compacted + 1);
+        if (compacted > 1 && start == compacted + 1 && replica.Revision - start + 1 < agent.Options.OverlapRevisions / 4)
+        {
+            return null; // A few equal writes, such as heartbeats, may follow a difference that etcd has compacted.
+        }
+
+        var hasOverlap = start <= replica.Revision || (replica.Revision == 1 && start == 2);
+        return hasOverlap && await WatchCost.IsLowAsync(etcd, replica.Revision, agent, cancellationToken) ? start : null;
+    }
+
+    /// <summary>Brings the timeline to a revision, or beyond it. Returns false if the agent must connect again.</summary>
+    private async Task<bool> JoinBySnapshotAsync(
+        IEtcdConnection etcd, long revision, RaftCount raft, ArrivalQueue? missed, CancellationToken cancellationToken)
+    {
+        var old = timeline.Appender?.Replica;
+        var purpose = old is null ? "for a new base" : $"for what has happened since revision {old.Revision}";
+        using (var snapshot = await taker.TakeAsync(etcd, copies: old is null ? 2 : 1, purpose, cancellationToken))
+        {
+            if (snapshot.Revision < revision)
+            {
+                throw new EtcdException($"the snapshot from {etcd.Endpoint} lacks revision {revision}");
+            }
+
+            (_needsSnapshot, _compactedRevision) = (false, snapshot.CompactedRevision);
+            if (old is not null && missed is not null)
+            {
+                await ContinueAsync(snapshot, old, missed);
+            }
+
+            if (timeline.Appender is null)
+            {
+                if (missed is not null)
+                {
+                    agent.Backlog.Delete(missed);
+                }
+
+                await BeginChainAsync(snapshot, raft);
+                return true;
+            }
+        }
+
+        taker.ShortenPause();
+        agent.Backlog.Bind(timeline.Appender.Chain.Name);
+        var reader = new QueueReader(missed!, old!, old!.Revision); // The chain continues, so it has a replica.
+        return await AcceptAsync(await SaveAllAsync(reader, cancellationToken), reader, etcd);
+
+        async Task ContinueAsync(EtcdSnapshot snapshot, Replica replica, ArrivalQueue queue)
+        {
+            if (await agent.Threads.CallAsync(() => snapshot.FindDifference(replica.Store, replica.Revision, cancellationToken))
+                is { } difference)
+            {
+                await LeaveAsync(etcd, difference, isProven: raft.Term < replica.Raft.Term);
+                return;
+            }
+
+            _opinion.OnAgreement();
+            if (!await agent.Threads.CallAsync(() => snapshot.TryQueue(revision, queue)))
+            {
+                await timeline.EndChainAsync(snapshot.CompactedRevision > replica.Revision
+                    ? $"etcd has compacted its revisions up to {snapshot.CompactedRevision}."
+                    : "One of those revisions is missing in etcd, or too large for the backup.");
+            }
+        }
+    }
+
+    /// <summary>Ends the timeline because a member has other keys, unless another member may show that this one is damaged.</summary>
+    private async Task LeaveAsync(IEtcdConnection etcd, string difference, bool isProven)
+    {
+        agent.Backlog.Unbind();
+        agent.Progress.OnDisproved();
+        if (!isProven && _opinion.Suspect(etcd.Endpoint, difference, mayBeRestore: true) is { } suspicion)
+        {
+            _needsSnapshot = true;
+            taker.ShortenPause();
+            throw suspicion;
+        }
+
+        await timeline.LeaveAsync(difference);
+    }
+
+    private async Task ReadFeedAsync(
+        IEtcdConnection etcd, RevisionFeed feed, long position, CancellationToken stopping, CancellationToken cancellationToken)
+    {
+        var appender = timeline.Appender!; // An overlap or a snapshot has led here.
+        var reader = new QueueReader(feed.Queue, appender.Replica, position);
+        await using var check = new SnapshotCheck(agent, taker, _users, etcd, cancellationToken);
+        for (long? stoppedAt = null; ;)
+        {
+            var hasEnded = feed.Completion.IsCompleted;
+            var outcome = await SaveNextAsync(reader, mayCompact: !check.IsRunning, cancellationToken);
+            if (outcome is not (QueueOutcome.Empty or QueueOutcome.Full))
+            {
+                await check.StopAsync(); // It reads the replica.
+                await AcceptAsync(outcome, reader, etcd);
+                return;
+            }
+
+            stoppedAt ??= stopping.IsCancellationRequested ? agent.Time.GetTimestamp() : null;
+            var isLast = reader.Confirmed?.StartedAt >= stoppedAt && appender.Chain.Base is not null;
+            await PublishAsync(appender, reader.Confirmed, isLast, cancellationToken);
+            var mayCheck = reader.Confirmed is not null && _unsavedSnapshot is null && !hasEnded;
+            if (isLast || (await check.StepAsync(appender, mayCheck) is { } result && !await AcceptAsync(result, etcd)))
+            {
+                return;
+            }
+
+            if (outcome == QueueOutcome.Empty)
+            {
+                await (hasEnded ? feed.Completion : WaitAsync(appender, feed, stopping, cancellationToken));
+            }
+        }
+    }
+
+    private async Task<QueueOutcome> SaveAllAsync(QueueReader reader, CancellationToken cancellationToken)
+    {
+        QueueOutcome outcome;
+        do
+        {
+            outcome = await SaveNextAsync(reader, mayCompact: true, cancellationToken);
+        }
+        while (outcome == QueueOutcome.Full);
+
+        return outcome;
+    }
+
+    /// <summary>While the feed runs, it fills the backlog itself.</summary>
+    private void OnSaveFailed()
+    {
+        if (_feeding.IsCompleted)
+        {
+            recorder.Start();
+        }
+    }
+
+    /// <summary>Applies and uploads up to one segment.</summary>
+    private async Task<QueueOutcome> SaveNextAsync(QueueReader reader, bool mayCompact, CancellationToken cancellationToken)
+    {
+        var appender = timeline.Appender!; // The reader is that of its replica.
+        appender.IsInDoubt = true;
+        var outcome = await agent.Threads.CallAsync(() =>
+        {
+            reader.Queue.DropTaken(); // The last step has uploaded those.
+            agent.Folder.RequireRoom(bytes: 0);
+            var read = reader.Read();
+            if (mayCompact && read is QueueOutcome.Empty or QueueOutcome.Full && reader.Position == appender.Replica.Revision)
+            {
+                appender.Replica.CompactIfDue();
+            }
+
+            return read;
+        });
+        await appender.SaveAsync(OnSaveFailed, cancellationToken);
+        if (outcome != QueueOutcome.Differs)
+        {
+            await appender.TendAsync();
+        }
+
+        appender.IsInDoubt = false;
+        return outcome;
+    }
+
+    /// <summary>Draws the conclusion from a revision that does not fit. Returns true if there is none.</summary>
+    private async Task<bool> AcceptAsync(QueueOutcome outcome, QueueReader reader, IEtcdConnection etcd)
+    {
+        switch (outcome)
+        {
+            case QueueOutcome.Empty or QueueOutcome.Full:
+                return true;
+            case QueueOutcome.Skipped:
+                _needsSnapshot = true;
+                return false;
+            case QueueOutcome.OtherHistory:
+                await LeaveAsync(etcd, $"it has other changes at revision {reader.Position + 1}", isProven: false);
+                return false;
+            case QueueOutcome.Differs:
+                agent.Backlog.Unbind();
+                _opinion.Report(etcd.Endpoint, $"revision {reader.Position + 1} has another result");
+                await timeline.EndChainAsync("The backup has differed from etcd.");
+                return false;
+            default:
+                throw new UnreachableException($"{outcome} has no conclusion.");
+        }
+    }
+
+    /// <summary>Takes the users of a snapshot, and disposes of it. Returns false if it has become a new chain's base.</summary>
+    private async Task<bool> AcceptAsync(CheckedSnapshot result, IEtcdConnection etcd)
+    {
+        using var snapshot = result.Snapshot;
+        var appender = timeline.Appender!; // The snapshot was compared with its replica.
+        var replica = appender.Replica;
+        if (result.Verification is { } verification)
+        {
+            await appender.RecordAsync(verification, snapshot.Revision);
+        }
+
+        if (result.Difference is not { } difference)
+        {
+            AgentLog.AgentCompared(agent.Logger, snapshot.Revision);
+            _opinion.OnAgreement();
+            var time = snapshot.Time.Ms > replica.LastTime.Ms ? snapshot.Time : replica.LastTime;
+            appender.IsInDoubt = true;
+            if (!result.IsBackupDamaged && snapshot.StorageVersion == replica.StorageVersion
+                && await agent.Threads.CallAsync(() => replica.TrySetUsers(snapshot.Users, time)))
+            {
+                appender.IsInDoubt = false;
+                _unsavedSnapshot = (snapshot.Time.Ms, snapshot.UsersVersion);
+                taker.ShortenPause();
+                return true;
+            }
+        }
+        else if (_opinion.Suspect(etcd.Endpoint, difference, mayBeRestore: false) is { } suspicion)
+        {
+            throw suspicion; // The snapshot stays due, and the next member sends it.
+        }
+
+        agent.Backlog.Unbind();
+        await timeline.EndChainAsync(gapReason: null);
+        await BeginChainAsync(snapshot, replica.Raft);
+        return false;
+    }
+
+    private async Task BeginChainAsync(EtcdSnapshot snapshot, RaftCount raft)
+    {
+        await timeline.BeginChainAsync(snapshot, raft);
+        _compactedRevision = snapshot.CompactedRevision;
+        _unsavedSnapshot = (snapshot.Time.Ms, snapshot.UsersVersion);
+        _heartbeats.Hurry();
+    }
+
+    /// <summary>Reports what the last upload has made restorable. Without a base, that is nothing.</summary>
+    private async Task PublishAsync(ChainAppender appender, Confirmation? read, bool isLast, CancellationToken cancellationToken)
+    {
+        if (appender.Chain.Base is null || read is null)
+        {
+            return;
+        }
+
+        if (read.Revision == appender.Replica.Revision && read.Time.Ms - appender.Replica.LastTime.Ms > (isLast ? 0 : IdleEntryMs))
+        {
+            appender.Replica.AddEmpty(read.Time);
+            await appender.SaveAsync(OnSaveFailed, cancellationToken);
+        }
+
+        agent.Progress.OnSaved(appender.Chain.Name, appender.Chain.Head.Last, read);
+        if (_unsavedSnapshot is var (timeMs, users))
+        {
+            taker.MarkUsed(timeMs, users);
+            _unsavedSnapshot = null;
+            _heartbeats.Hurry();
+        }
+
+        if (_heartbeats.IsDue && agent.Progress.Read() is { Problem: null } status)
+        {
+            await _heartbeats.StoreAsync(new Heartbeat(appender.Chain.Name, appender.Chain.Head.Last.Id.Index, read.Time.Ms)
+            {
+                UsersMs = status.UsersMs,
+                Failure = status.Archive.SnapshotFailure ?? "",
+            });
+        }
+    }
+
+    private async Task WaitAsync(ChainAppender appender, RevisionFeed feed, CancellationToken stopping, CancellationToken cancellationToken)
+    {
+        var pause = stopping.IsCancellationRequested
+            ? PauseAsync(StopInterval, cancellationToken)
+            : PauseAsync(agent.Options.Archive.UploadInterval, stopping);
+        await Task.WhenAny(pause, feed.Completion, appender.Job.IsCompleted ? pause : appender.Job);
+        cancellationToken.ThrowIfCancellationRequested();
+
+        async Task PauseAsync(TimeSpan time, CancellationToken end) =>
+            await Task.Delay(time, agent.Time, end).ConfigureAwait(AgentContext.IgnoreFailure);
+    }
+}

@@ -1,10 +1,9 @@
-using System.Diagnostics;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Archiving;
 
 namespace Netcd.Agent;
 
-/// <summary>Joins a member's revisions to the timeline, one connection at a time. It decides on gaps and timelines (decision 91).</summary>
+/// <summary>Joins a member's revisions to the timeline, one connection at a time. It acts on each <see cref="Resumption"/>.</summary>
 /// <remarks>
 /// Between two connections, anything may have happened to etcd. So a chain continues only if the member repeats its last revisions, or
 /// if a snapshot has the same keys.
@@ -21,8 +20,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
     private readonly SecondOpinion _opinion = new(agent);
     private readonly HeartbeatWriter _heartbeats = new(agent.Archive, agent.Threads, agent.Time);
     private Task _feeding = Task.CompletedTask;
-    private long _compactedRevision;
-    private bool _needsSnapshot;
+    private MemberFacts _member;
     private (long TimeMs, UsersVersion? Users)? _unsavedSnapshot;
 
     /// <summary>Returns when the agent must connect again at once, or has saved its last revisions.</summary>
@@ -36,13 +34,8 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         var indexBefore = (await etcd.ReadStatusAsync(cancellationToken)).RaftIndex;
         var header = await etcd.ReadAsync(cancellationToken);
         var raft = RaftCount.Of(header, indexBefore);
-        if (await FindRestoreAsync(etcd, header, cancellationToken) is { } evidence)
-        {
-            await timeline.LeaveAsync(evidence);
-        }
-
-        // A lower term proves nothing: a member that has caught up by a Raft snapshot reports its old one until the next entry.
-        var overlap = header.Term < timeline.End?.Raft.Term ? null : await FindOverlapAsync(etcd, cancellationToken);
+        _member = _member with { Header = header };
+        var overlap = await ActAsync(await DecideAsync(etcd, cancellationToken), etcd) is Resumption.Watch(var from) ? from : (long?)null;
         if (overlap is null && taker.Pause > TimeSpan.Zero)
         {
             throw new SnapshotPauseException(taker.Pause);
@@ -62,10 +55,9 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
                 await ReadFeedAsync(etcd, feed, position, stopping, cancellationToken);
             }
         }
-        catch (EtcdException ended) when (ended.NeedsSnapshot || ended.CompactedRevision > Math.Max(_compactedRevision, 0))
+        catch (EtcdException ended) when (ended.NeedsSnapshot || ended.CompactedRevision > Math.Max(_member.CompactedRevision, 0))
         {
-            _needsSnapshot |= ended.NeedsSnapshot;
-            _compactedRevision = Math.Max(_compactedRevision, ended.CompactedRevision);
+            _member = _member.After(ended);
         }
     }
 
@@ -96,49 +88,36 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         while (await recorder.StopAsync());
     }
 
-    /// <summary>Returns the proof that the member's history is not the timeline's, as a clause; null if there is none.</summary>
-    private async Task<string?> FindRestoreAsync(IEtcdConnection etcd, EtcdHeader header, CancellationToken cancellationToken)
+    /// <summary>Asks the member only for the facts that can still change the decision.</summary>
+    private async Task<Resumption> DecideAsync(IEtcdConnection etcd, CancellationToken cancellationToken)
     {
-        if (timeline.End is not var (revision, known))
+        var end = timeline.End;
+        var compacted = Math.Max(_member.CompactedRevision, timeline.Appender?.Replica.Store.CompactedRevision ?? 0);
+        var member = _member with { CompactedRevision = compacted };
+        if (end is not null && Resumption.Decide(end, member) is not Resumption.NewTimeline)
         {
-            return null;
+            member = member with { RaftIndex = (await etcd.ReadStatusAsync(cancellationToken)).RaftIndex };
+            if (Resumption.Decide(end, member) is Resumption.NewTimeline)
+            {
+                await Task.Delay(StatusLagMax, agent.Time, cancellationToken); // A member may report an index just after applying it.
+                member = member with { RaftIndex = (await etcd.ReadStatusAsync(cancellationToken)).RaftIndex };
+            }
         }
 
-        if (header.Revision < revision)
-        {
-            return $"its revision has gone back from {revision} to {header.Revision}";
-        }
-
-        if (!await IsBelowAsync())
-        {
-            return null;
-        }
-
-        await Task.Delay(StatusLagMax, agent.Time, cancellationToken); // A member may report an index just after it has applied it.
-        return await IsBelowAsync() ? "its Raft log has begun again" : null;
-
-        async Task<bool> IsBelowAsync() =>
-            RaftCount.Of(header, (await etcd.ReadStatusAsync(cancellationToken)).RaftIndex).IndexOverRevision < known.IndexOverRevision;
+        return await WatchCost.DecideAsync(etcd, end, member, agent, cancellationToken);
     }
 
-    /// <summary>Returns where a watch must start to repeat some of the replica's revisions; null if it takes a snapshot.</summary>
-    private async Task<long?> FindOverlapAsync(IEtcdConnection etcd, CancellationToken cancellationToken)
+    /// <summary>Ends the chain or the timeline if a decision says so, and returns the decision.</summary>
+    private async Task<Resumption> ActAsync(Resumption next, IEtcdConnection etcd)
     {
-        if (_needsSnapshot || timeline.Appender?.Replica is not { } replica)
+        await (next switch
         {
-            return null;
-        }
-
-        // Older etcds drop the deletions of the compacted revision itself. An empty store is the start of every history.
-        var compacted = Math.Max(_compactedRevision, replica.Store.CompactedRevision);
-        var start = Math.Max(replica.FindOverlap(), compacted + 1);
-        if (compacted > 1 && start == compacted + 1 && replica.Revision - start + 1 < agent.Options.OverlapRevisions / 4)
-        {
-            return null; // A few equal writes, such as heartbeats, may follow a difference that etcd has compacted.
-        }
-
-        var hasOverlap = start <= replica.Revision || (replica.Revision == 1 && start == 2);
-        return hasOverlap && await WatchCost.IsLowAsync(etcd, replica.Revision, agent, cancellationToken) ? start : null;
+            Resumption.NewTimeline(var evidence, var isProven) => LeaveAsync(etcd, evidence, isProven),
+            Resumption.NewChain(var reason) => timeline.EndChainAsync(reason),
+            Resumption.OtherCluster => throw new EtcdException($"{etcd.Endpoint} leads to another cluster"),
+            Resumption.Watch or Resumption.BySnapshot or Resumption.SameChain => Task.CompletedTask,
+        });
+        return next;
     }
 
     /// <summary>Brings the timeline to a revision, or beyond it. Returns false if the agent must connect again.</summary>
@@ -154,10 +133,17 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
                 throw new EtcdException($"the snapshot from {etcd.Endpoint} lacks revision {revision}");
             }
 
-            (_needsSnapshot, _compactedRevision) = (false, snapshot.CompactedRevision);
+            _member = _member with { NeedsSnapshot = false, CompactedRevision = snapshot.CompactedRevision };
             if (old is not null && missed is not null)
             {
-                await ContinueAsync(snapshot, old, missed);
+                var difference = await agent.Threads.CallAsync(() => snapshot.FindDifference(old.Store, old.Revision, cancellationToken));
+                if (difference is null)
+                {
+                    _opinion.OnAgreement();
+                }
+
+                var hasAllLater = difference is null && await agent.Threads.CallAsync(() => snapshot.TryQueue(revision, missed));
+                await ActAsync(Resumption.Decide(timeline.End, _member with { Snapshot = (difference, hasAllLater) }), etcd);
             }
 
             if (timeline.Appender is null)
@@ -176,24 +162,6 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         agent.Backlog.Bind(timeline.Appender.Chain.Name);
         var reader = new QueueReader(missed!, old!, old!.Revision); // The chain continues, so it has a replica.
         return await AcceptAsync(await SaveAllAsync(reader, cancellationToken), reader, etcd);
-
-        async Task ContinueAsync(EtcdSnapshot snapshot, Replica replica, ArrivalQueue queue)
-        {
-            if (await agent.Threads.CallAsync(() => snapshot.FindDifference(replica.Store, replica.Revision, cancellationToken))
-                is { } difference)
-            {
-                await LeaveAsync(etcd, difference, isProven: raft.Term < replica.Raft.Term);
-                return;
-            }
-
-            _opinion.OnAgreement();
-            if (!await agent.Threads.CallAsync(() => snapshot.TryQueue(revision, queue)))
-            {
-                await timeline.EndChainAsync(snapshot.CompactedRevision > replica.Revision
-                    ? $"etcd has compacted its revisions up to {snapshot.CompactedRevision}."
-                    : "One of those revisions is missing in etcd, or too large for the backup.");
-            }
-        }
     }
 
     /// <summary>Ends the timeline because a member has other keys, unless another member may show that this one is damaged.</summary>
@@ -203,7 +171,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         agent.Progress.OnDisproved();
         if (!isProven && _opinion.Suspect(etcd.Endpoint, difference, mayBeRestore: true) is { } suspicion)
         {
-            _needsSnapshot = true;
+            _member = _member with { NeedsSnapshot = true };
             taker.ShortenPause();
             throw suspicion;
         }
@@ -295,24 +263,15 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
     /// <summary>Draws the conclusion from a revision that does not fit. Returns true if there is none.</summary>
     private async Task<bool> AcceptAsync(QueueOutcome outcome, QueueReader reader, IEtcdConnection etcd)
     {
-        switch (outcome)
+        if (outcome == QueueOutcome.Differs)
         {
-            case QueueOutcome.Empty or QueueOutcome.Full:
-                return true;
-            case QueueOutcome.Skipped:
-                _needsSnapshot = true;
-                return false;
-            case QueueOutcome.OtherHistory:
-                await LeaveAsync(etcd, $"it has other changes at revision {reader.Position + 1}", isProven: false);
-                return false;
-            case QueueOutcome.Differs:
-                agent.Backlog.Unbind();
-                _opinion.Report(etcd.Endpoint, $"revision {reader.Position + 1} has another result");
-                await timeline.EndChainAsync("The backup has differed from etcd.");
-                return false;
-            default:
-                throw new UnreachableException($"{outcome} has no conclusion.");
+            agent.Backlog.Unbind();
+            _opinion.Report(etcd.Endpoint, $"revision {reader.Position + 1} has another result");
         }
+
+        var next = await ActAsync(Resumption.Decide(timeline.End, _member with { Watched = (outcome, reader.Position + 1) }), etcd);
+        _member = _member with { NeedsSnapshot = _member.NeedsSnapshot || next is Resumption.BySnapshot };
+        return next is Resumption.SameChain;
     }
 
     /// <summary>Takes the users of a snapshot, and disposes of it. Returns false if it has become a new chain's base.</summary>
@@ -355,7 +314,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
     private async Task BeginChainAsync(EtcdSnapshot snapshot, RaftCount raft)
     {
         await timeline.BeginChainAsync(snapshot, raft);
-        _compactedRevision = snapshot.CompactedRevision;
+        _member = _member with { CompactedRevision = snapshot.CompactedRevision };
         _unsavedSnapshot = (snapshot.Time.Ms, snapshot.UsersVersion);
         _heartbeats.Hurry();
     }

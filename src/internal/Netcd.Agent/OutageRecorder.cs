@@ -1,7 +1,7 @@
 namespace Netcd.Agent;
 
 /// <summary>Keeps adding etcd's revisions to the backlog while the object store is down, and the follower cannot connect.</summary>
-/// <remarks>It decides nothing, and needs no replica. Each queue repeats some revisions, which the follower compares later.</remarks>
+/// <remarks>It ends no chain, and needs no replica. Each queue repeats some revisions, which the follower compares later.</remarks>
 internal sealed class OutageRecorder(AgentContext agent, SnapshotTaker taker)
 {
     /// <summary>Without a replica, their size is not known.</summary>
@@ -10,8 +10,7 @@ internal sealed class OutageRecorder(AgentContext agent, SnapshotTaker taker)
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private (CancellationTokenSource End, Task Task)? _running;
-    private long _compactedRevision;
-    private bool _needsSnapshot;
+    private MemberFacts _member;
     private bool _hasLogged;
 
     /// <summary>Starts it after a failure of the object store, and logs that once.</summary>
@@ -31,7 +30,7 @@ internal sealed class OutageRecorder(AgentContext agent, SnapshotTaker taker)
         if (_running is null && agent.Backlog.Timeline is var (cluster, _))
         {
             _hasLogged = false;
-            (_compactedRevision, _needsSnapshot) = (0, false);
+            _member = default;
             var end = new CancellationTokenSource();
             _running = (end, RunAsync(cluster, end.Token));
         }
@@ -69,8 +68,7 @@ internal sealed class OutageRecorder(AgentContext agent, SnapshotTaker taker)
             }
             catch (IOException failure)
             {
-                _needsSnapshot |= failure is EtcdException { NeedsSnapshot: true };
-                _compactedRevision = Math.Max(_compactedRevision, (failure as EtcdException)?.CompactedRevision ?? 0);
+                _member = failure is EtcdException ofEtcd ? _member.After(ofEtcd) : _member;
             }
 
             await Task.Delay(RetryDelay, agent.Time, cancellationToken);
@@ -82,21 +80,22 @@ internal sealed class OutageRecorder(AgentContext agent, SnapshotTaker taker)
     {
         agent.Folder.RequireRoom(bytes: 0);
         var header = await etcd.ReadAsync(cancellationToken);
-        var raft = RaftCount.Of(header, (await etcd.ReadStatusAsync(cancellationToken)).RaftIndex);
+        var member = _member with { Header = header, RaftIndex = (await etcd.ReadStatusAsync(cancellationToken)).RaftIndex };
         var (last, known) = agent.Backlog.End;
-        if (header.Cluster != cluster || header.Revision < last || raft.Term < known?.Term
-            || raft.IndexOverRevision < known?.IndexOverRevision)
+        var position = Math.Max(last - OverlapRevisions, Math.Max(member.CompactedRevision, 1));
+        var end = new BackupEnd(cluster, last, known, Overlap: (position + 1, CountMin: 0));
+        var next = await WatchCost.DecideAsync(etcd, end, member, agent, cancellationToken);
+        if (next is not (Resumption.Watch or Resumption.BySnapshot(MayBeRestored: false)))
         {
             return true; // etcd may have been restored, which only the follower can judge.
         }
 
-        var position = Math.Max(last - OverlapRevisions, Math.Max(_compactedRevision, 1));
         if (position > last)
         {
             return false;
         }
 
-        var watches = !_needsSnapshot && await WatchCost.IsLowAsync(etcd, last, agent, cancellationToken);
+        var watches = next is Resumption.Watch;
         if (!watches && taker.Pause > TimeSpan.Zero)
         {
             return true;
@@ -128,7 +127,7 @@ internal sealed class OutageRecorder(AgentContext agent, SnapshotTaker taker)
     {
         using var snapshot = await taker.TakeAsync(etcd, copies: 2, $"for what has happened since revision {last}", cancellationToken);
         taker.ShortenPause();
-        (_needsSnapshot, _compactedRevision) = (false, snapshot.CompactedRevision);
+        _member = _member with { NeedsSnapshot = false, CompactedRevision = snapshot.CompactedRevision };
         return snapshot.CompactedRevision > missed.Revision
             ? throw new EtcdException($"{etcd.Endpoint} has compacted the revisions to repeat")
             : await agent.Threads.CallAsync(() => snapshot.TryQueue(revision, missed));

@@ -24,9 +24,9 @@ internal sealed class TimelineWriter(AgentContext agent, AgentTurn turn, string?
     public ChainAppender? Appender { get; private set; }
 
     /// <summary>What etcd is known to have reached in this timeline; null if there is no timeline.</summary>
-    public (long Revision, RaftCount Raft)? End => Appender is { Replica: var replica } ? (replica.Revision, replica.Raft)
-        : _ended is var (chain, raft, _) ? (chain.Head.Last.Revision, raft)
-        : null;
+    public BackupEnd? End => Appender is { Replica: var replica }
+        ? new(turn.Cluster, replica.Revision, replica.Raft, (replica.FindOverlap(), agent.Options.OverlapRevisions / 4))
+        : _ended is var (chain, raft, _) ? new(turn.Cluster, chain.Head.Last.Revision, raft, Overlap: null) : null;
 
     /// <summary>Restores the replica from the object store, unless that is done.</summary>
     public async Task LoadAsync(CancellationToken cancellationToken)

@@ -5,13 +5,20 @@ namespace Netcd.Agent;
 /// <summary>Measures the <see cref="CatchUpCost"/> on an agent's connection.</summary>
 internal static class WatchCost
 {
-    /// <summary>A small database needs no measuring.</summary>
-    public static async Task<bool> IsLowAsync(IEtcdConnection etcd, long known, AgentContext agent, CancellationToken cancellationToken)
+    /// <summary>Decides, and measures a watch before it is chosen. A small database needs no measuring.</summary>
+    public static async Task<Resumption> DecideAsync(
+        IEtcdConnection etcd, BackupEnd? end, MemberFacts member, AgentContext agent, CancellationToken cancellationToken)
     {
-        var newest = (await etcd.ReadAsync(cancellationToken)).Revision;
-        return newest - known <= agent.Options.WatchedRevisionsMax
-            && ((await etcd.ReadStatusAsync(cancellationToken)).UsedBytes <= CatchUpCost.BytesMax
-                || await CatchUpCost.IsLowAsync(known, newest, after => MeasureAsync(etcd, after, newest, agent.Time, cancellationToken)));
+        if (end is not null && Resumption.Decide(end, member) is Resumption.Watch)
+        {
+            var newest = (await etcd.ReadAsync(cancellationToken)).Revision;
+            var isLow = newest - end.Revision <= agent.Options.WatchedRevisionsMax
+                && ((await etcd.ReadStatusAsync(cancellationToken)).UsedBytes <= CatchUpCost.BytesMax || await CatchUpCost.IsLowAsync(
+                    end.Revision, newest, after => MeasureAsync(etcd, after, newest, agent.Time, cancellationToken)));
+            member = member with { NeedsSnapshot = !isLow };
+        }
+
+        return Resumption.Decide(end, member);
     }
 
     /// <summary>Returns the size of the revisions after one, at least up to another; null if a watch does not supply them.</summary>

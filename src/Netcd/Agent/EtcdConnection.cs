@@ -41,7 +41,7 @@ internal sealed class EtcdConnection : IEtcdConnection
     private readonly NetcdV3Client _client;
     private readonly Uri _member;
     private readonly CancellationTokenSource _broken = new();
-    private volatile EtcdMetrics? _metrics;
+    private volatile EtcdHttp? _http;
     private volatile NetcdV3Exception? _failure;
     private volatile bool _hasConnected;
 
@@ -84,7 +84,7 @@ internal sealed class EtcdConnection : IEtcdConnection
     /// <remarks>Every call that reads users is a log entry, and none shows a new password. The metric costs no entry.</remarks>
     public async Task<UsersVersion?> ReadUsersVersionAsync(UsersVersion? last, bool mayUseLog, CancellationToken cancellationToken)
     {
-        if (await _metrics!.ReadAuthRevisionAsync(_member, cancellationToken) is { } revision) // A read has come first.
+        if (await _http!.ReadAuthRevisionAsync(_member, cancellationToken) is { } revision) // A read has come first.
         {
             // Authentication needs a user, and turning it off raises the revision. So etcd is asked only while it has users in vain.
             // A refused login comes last, since etcd's usual alerts count it.
@@ -98,6 +98,9 @@ internal sealed class EtcdConnection : IEtcdConnection
             ? new UsersVersion((long)status.AuthRevision, status.Enabled)
             : null;
     }
+
+    public Task<bool?> HasV2KeysAsync(CancellationToken cancellationToken) =>
+        _http!.HasV2KeysAsync(_member, cancellationToken); // A read has come first.
 
     public async Task<long> ReadGrantedTtlAsync(long lease, CancellationToken cancellationToken) =>
         (await CallAsync(token => _client.Leases.TimeToLiveAsync(new() { ID = lease }, token), cancellationToken)).GrantedTTL;
@@ -134,7 +137,7 @@ internal sealed class EtcdConnection : IEtcdConnection
     public void Dispose()
     {
         _client.Dispose();
-        _metrics?.Dispose();
+        _http?.Dispose();
         _broken.Dispose();
     }
 
@@ -218,7 +221,7 @@ internal sealed class EtcdConnection : IEtcdConnection
     private void AllowOneConnection(SocketsHttpHandler sockets)
     {
         var connect = sockets.ConnectCallback!; // The client always sets one.
-        _metrics = new EtcdMetrics(sockets);
+        _http = new EtcdHttp(sockets);
         sockets.ConnectCallback = async (context, cancellationToken) =>
         {
             var stream = _hasConnected ? throw new IOException("the connection was closed") : await connect(context, cancellationToken);

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Archiving;
 using Netcd.Server.Scheduling;
 
 namespace Netcd.Agent;
@@ -20,6 +21,8 @@ internal sealed record AgentContext(AgentOptions Options, ArchiveStore Archive, 
     public Backlog Backlog { get; } = new(Folder, Options.Archive.Url);
 
     public AgentProgress Progress { get; } = new(Time, Logger);
+
+    public BackupInspector Inspector { get; } = new(Archive, Options.Archive, Time, Logger);
 
     /// <summary>Whether the object store has refused to delete this agent's question to the holder of the turn.</summary>
     public bool KeepsQuestions { get; set; }

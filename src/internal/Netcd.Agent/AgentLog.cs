@@ -65,4 +65,14 @@ internal static partial class AgentLog
 
     [LoggerMessage(EventId = 7513, Level = LogLevel.Error, Message = "the verification of the backup has failed: {Fault}")]
     public static partial void AgentVerificationFailed(ILogger logger, string fault);
+
+    [LoggerMessage(EventId = 7654, Level = LogLevel.Error,
+        Message = "{Endpoint} has v2 keys, which the agent cannot back up. Save them with \"netcdctl backup\" on a member's machine")]
+    public static partial void AgentLacksV2Keys(ILogger logger, string endpoint);
+
+    [LoggerMessage(EventId = 7655, Level = LogLevel.Information, Message = "verified the kept point {Name}: it restores as recorded")]
+    public static partial void AgentVerifiedKept(ILogger logger, string? name);
+
+    [LoggerMessage(EventId = 7656, Level = LogLevel.Error, Message = "the verification of a kept point has failed: {Fault}")]
+    public static partial void AgentKeptFailed(ILogger logger, string fault);
 }

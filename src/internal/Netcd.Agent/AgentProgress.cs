@@ -48,6 +48,7 @@ internal sealed class AgentProgress(TimeProvider time, ILogger logger)
         var problem = !_status.Archive.IsWriter ? "another agent writes the backup"
             : _confirmedAt is null ? _failure ?? "the agent has not caught up since its start"
             : _isDisproved ? _failure ?? "the backup needs a new base"
+            : _status.Archive.NeedsBase ? $"the backup needs a new base: {_status.Archive.Damage}"
             : age > CurrentFor ? $"the backup was last confirmed {(long)age.TotalSeconds} s ago{(_failure is null ? "" : ": ")}{_failure}"
             : null;
         var lag = problem is null && _readRevision <= _status.Revision ? TimeSpan.Zero : age;
@@ -163,6 +164,9 @@ public sealed record AgentStatus(ArchiveStatus Archive)
 
     /// <summary>The Unix time at which those were last known to be etcd's.</summary>
     public long UsersMs { get; init; }
+
+    /// <inheritdoc cref="Heartbeat.LacksV2Keys"/>
+    public bool LacksV2Keys { get; init; }
 
     /// <summary>Why the last snapshot for a check has failed; null if it has not.</summary>
     internal string? SnapshotFailure { get; init; }

@@ -77,19 +77,19 @@ internal sealed class Backlog
         }
     }
 
-    public void Delete(ArrivalQueue queue)
+    public void Delete(params IEnumerable<ArrivalQueue?> queues)
     {
         using var scope = _gate.EnterScope();
-        queue.Delete();
-        _queues.Remove(queue);
+        foreach (var queue in queues.OfType<ArrivalQueue>())
+        {
+            queue.Delete();
+            _queues.Remove(queue);
+        }
     }
 
     public void Clear()
     {
         Unbind();
-        foreach (var queue in Queues)
-        {
-            Delete(queue);
-        }
+        Delete(Queues);
     }
 }

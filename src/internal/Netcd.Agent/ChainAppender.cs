@@ -28,7 +28,7 @@ internal sealed class ChainAppender : IAsyncDisposable
             agent.Logger);
         _writer = new ChainWriter(archive, replica.Store, chain, claim) { IsOnTrial = false };
         var retention = new RetentionChoice(archive, options, () => options.RetentionOrDefault, agent.Logger);
-        _upkeep = new ChainUpkeep(_writer, archive, options, retention, bases, agent.Threads, agent.Time, agent.Logger);
+        _upkeep = new ChainUpkeep(_writer, archive, options, retention, bases, agent.Inspector, agent.Threads, agent.Time, agent.Logger);
         _check = new Deadline(agent.Time);
         agent.Progress.UpdateArchive(static status => status with { Verifications = null });
 
@@ -88,6 +88,7 @@ internal sealed class ChainAppender : IAsyncDisposable
         {
             _check.Set(CheckInterval);
             await _agent.Threads.Run(() => Check(name, manifest));
+            _agent.Inspector.OnVerifications(_agent.Progress.Read().Archive.Verifications ?? []);
         }
     }
 
@@ -156,10 +157,11 @@ internal sealed class ChainAppender : IAsyncDisposable
             AgentLog.AgentUpkeepFailed(_agent.Logger, failure.Message);
         }
 
-        _agent.Progress.UpdateArchive(status => status with { SnapshotFailure = _upkeep.BaseFailure });
+        _agent.Progress.UpdateArchive(status => _agent.Inspector.AddTo(status, Chain) with { SnapshotFailure = _upkeep.BaseFailure });
         _upkeep.StartJob(mayStartBase, mayDelete: !_turn.IsLost);
     }
 
+    /// <summary>Storage that goes back in time loses the newest objects, which a new load can still get from etcd.</summary>
     private void Check(BaseName newest, BaseManifest manifest)
     {
         string? deleted = null;
@@ -167,7 +169,8 @@ internal sealed class ChainAppender : IAsyncDisposable
         {
             deleted = !_agent.Archive.ListAllBases().Any(name => name.Chain == newest.Chain && name.Index >= newest.Index)
                 ? $"base {newest.ManifestName}"
-                : FindMissingSegment(after: manifest.Head.Segments) is { } number ? $"segment {number} of chain {Chain.Name}"
+                : NameCheck.FindHole(_agent.Archive, Chain.Name, manifest.Head, Chain.Head, LogSegmentName.PerFolder) is { } hole
+                    ? $"segment {(hole.Before?.Number ?? manifest.Head.Segments) + 1} of chain {Chain.Name}"
                 : null;
 
             // Last, so that a failure to read them hides no loss.
@@ -185,15 +188,5 @@ internal sealed class ChainAppender : IAsyncDisposable
             _agent.Progress.OnDisproved();
             throw new ArchiveException($"the backup's {deleted} was deleted.");
         }
-    }
-
-    /// <summary>Storage that goes back in time loses the newest segments. It looks only at as many as two listings return.</summary>
-    private long? FindMissingSegment(long after)
-    {
-        var count = (int)Math.Clamp(Chain.Head.Segments - after, 0, LogSegmentName.PerFolder);
-        var numbers = Enumerable.Range(0, count).Select(back => Chain.Head.Segments - back).ToList();
-        var stored = numbers.Select(number => LogSegmentName.FolderOf(Chain.Name, number)).Distinct()
-            .SelectMany(folder => _agent.Archive.ListSegments(folder, after: "")).Select(static name => name.Number);
-        return numbers.Except(stored).Cast<long?>().Min();
     }
 }

@@ -18,6 +18,9 @@ public interface IEtcdConnection : IDisposable
     /// <param name="cancellationToken">Cancels the requests.</param>
     Task<UsersVersion?> ReadUsersVersionAsync(UsersVersion? last, bool mayUseLog, CancellationToken cancellationToken);
 
+    /// <summary>Returns whether the member shows a key in its v2 store; null if it does not respond. It never fails.</summary>
+    Task<bool?> HasV2KeysAsync(CancellationToken cancellationToken);
+
     /// <summary>Returns the TTL with which a lease was granted; 0 if the lease has ended.</summary>
     Task<long> ReadGrantedTtlAsync(long lease, CancellationToken cancellationToken);
 

@@ -18,6 +18,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
 
     private readonly UsersWatch _users = new(agent, taker);
     private readonly SecondOpinion _opinion = new(agent);
+    private readonly V2KeysProbe _v2 = new(agent);
     private readonly HeartbeatWriter _heartbeats = new(agent.Archive, agent.Threads, agent.Time);
     private Task _feeding = Task.CompletedTask;
     private MemberFacts _member;
@@ -148,11 +149,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
 
             if (timeline.Appender is null)
             {
-                if (missed is not null)
-                {
-                    agent.Backlog.Delete(missed);
-                }
-
+                agent.Backlog.Delete(missed);
                 await BeginChainAsync(snapshot, raft);
                 return true;
             }
@@ -198,7 +195,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
 
             stoppedAt ??= stopping.IsCancellationRequested ? agent.Time.GetTimestamp() : null;
             var isLast = reader.Confirmed?.StartedAt >= stoppedAt && appender.Chain.Base is not null;
-            await PublishAsync(appender, reader.Confirmed, isLast, cancellationToken);
+            await PublishAsync(etcd, appender, reader.Confirmed, isLast, cancellationToken);
             var mayCheck = reader.Confirmed is not null && _unsavedSnapshot is null && !hasEnded;
             if (isLast || (await check.StepAsync(appender, mayCheck) is { } result && !await AcceptAsync(result, etcd)))
             {
@@ -320,7 +317,8 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
     }
 
     /// <summary>Reports what the last upload has made restorable. Without a base, that is nothing.</summary>
-    private async Task PublishAsync(ChainAppender appender, Confirmation? read, bool isLast, CancellationToken cancellationToken)
+    private async Task PublishAsync(
+        IEtcdConnection etcd, ChainAppender appender, Confirmation? read, bool isLast, CancellationToken cancellationToken)
     {
         if (appender.Chain.Base is null || read is null)
         {
@@ -347,6 +345,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
             {
                 UsersMs = status.UsersMs,
                 Failure = status.Archive.SnapshotFailure ?? "",
+                LacksV2Keys = await _v2.HasKeysAsync(etcd, cancellationToken),
             });
         }
     }

@@ -115,10 +115,7 @@ internal sealed class OutageRecorder(AgentContext agent, SnapshotTaker taker)
         finally
         {
             // A member that fails at once must not fill the folder.
-            foreach (var useless in new[] { missed, queue }.OfType<ArrivalQueue>().Where(one => !isConnected || one.Revision <= last))
-            {
-                agent.Backlog.Delete(useless);
-            }
+            agent.Backlog.Delete(new[] { missed, queue }.Where(one => !isConnected || one?.Revision <= last));
         }
     }
 

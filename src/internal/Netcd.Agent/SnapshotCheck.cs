@@ -96,7 +96,7 @@ internal sealed class SnapshotCheck : IAsyncDisposable
     {
         if (_users.NeedsSnapshot)
         {
-            _users.OnSnapshot();
+            _users.Snapshots.OnDone();
             return "since the users or roles have changed";
         }
 
@@ -118,6 +118,7 @@ internal sealed class SnapshotCheck : IAsyncDisposable
         {
             using var stored = new StoredTimeline(_agent, _end.Token);
             stored.Verify(chain, snapshot, _end.Token);
+            stored.VerifyKept(_end.Token);
         }
         catch (Exception failure) when (failure is IOException or OutOfMemoryException)
         {

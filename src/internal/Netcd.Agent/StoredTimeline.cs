@@ -96,12 +96,42 @@ internal sealed class StoredTimeline : IDisposable
         }
     }
 
+    /// <summary>Restores the kept point that has waited longest, and records the result for that point alone.</summary>
+    public void VerifyKept(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var readings = new BaseReadings(_archive);
+            if (readings.ChooseKept(_archive.ListKept(), forRestore: true) is not { } name)
+            {
+                return;
+            }
+
+            try
+            {
+                ArchiveReplay.Verify(_archive, ArchiveSpan.ReadKept(_archive, name), _agent.Folder.Path, RoomCheck(cancellationToken));
+                readings.AddRestore(name, fault: null);
+                AgentLog.AgentVerifiedKept(_agent.Logger, name.KeptAs);
+            }
+            catch (ArchiveException damage)
+            {
+                readings.AddRestore(name, damage.Message); // The inspector reports it, unless the point was deleted meanwhile.
+            }
+        }
+        catch (Exception failure) when (failure is IOException or OutOfMemoryException)
+        {
+            AgentLog.AgentKeptFailed(_agent.Logger, AgentProgress.Describe(failure));
+        }
+    }
+
     public void Dispose() => _archive.Dispose();
 
     private ArchiveReplay Open(ArchiveSpan span, PointInTime point, CancellationToken cancellationToken) =>
-        ArchiveReplay.Open(_archive, span, point, _agent.Folder.Path, bytes =>
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            _agent.Folder.RequireRoom(bytes);
-        });
+        ArchiveReplay.Open(_archive, span, point, _agent.Folder.Path, RoomCheck(cancellationToken));
+
+    private Action<long> RoomCheck(CancellationToken cancellationToken) => bytes =>
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        _agent.Folder.RequireRoom(bytes);
+    };
 }

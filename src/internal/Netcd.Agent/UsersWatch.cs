@@ -8,22 +8,14 @@ internal sealed class UsersWatch(AgentContext agent, SnapshotTaker taker)
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(5);
 
-    private readonly Deadline _snapshot = new(agent.Time);
-    private readonly Deadline _calm = new(agent.Time);
     private (UsersVersion Version, long TimeMs)? _last;
-    private TimeSpan _pause;
-
-    /// <summary>Whether a change waits for a snapshot, and may have one.</summary>
-    public bool NeedsSnapshot => _snapshot.IsDue && _last is var (version, timeMs) && version != taker.UsedUsers
-        && timeMs > agent.Progress.Read().LastSnapshotMs;
 
     /// <summary>A series of changes gets fewer and fewer snapshots.</summary>
-    public void OnSnapshot()
-    {
-        _pause = _calm.IsDue ? PollInterval : TimeSpan.FromTicks(Math.Min(2 * _pause.Ticks, PauseMax.Ticks));
-        _snapshot.Set(_pause);
-        _calm.Set(2 * PauseMax);
-    }
+    public Backoff Snapshots { get; } = new(agent.Time, PollInterval, PauseMax, calmTime: 2 * PauseMax);
+
+    /// <summary>Whether a change waits for a snapshot, and may have one.</summary>
+    public bool NeedsSnapshot => Snapshots.IsDue && _last is var (version, timeMs) && version != taker.UsedUsers
+        && timeMs > agent.Progress.Read().LastSnapshotMs;
 
     /// <summary>Polls until the connection fails, which its feed reports.</summary>
     public async Task RunAsync(IEtcdConnection etcd, CancellationToken cancellationToken)

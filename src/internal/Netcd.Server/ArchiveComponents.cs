@@ -37,11 +37,13 @@ internal sealed class ArchiveComponents
             abandoned => new BaseUpload(archive, shared.Directory.CreateSpool(), threads, time, options.UploadInterval, abandoned),
             shared.Directory.KeepsV3Data ? V3Applier.LeaseTtlSecondsMin(shared.Options.ElectionTimeout) : 0, shared.Pacer, threads, logger);
         var retention = new RetentionChoice(archive, options, () => shared.Settings.Safer.BackupRetention, logger);
+        var inspector = new BackupInspector(archive, options, time, logger) { Reading = new DailyReading(archive, options, time, logger) };
         Archiver = new Archiver(
             archive, options, retention, tail, choice, timeline, finder, judge,
             new FollowerWatch(
                 options, tail, choice, timeline, finder, judge, () => archive.Probe(shared.Id), threads, time, logger, stopping),
-            writer => new ChainUpkeep(writer, archive, options, retention, bases, threads, time, logger)
+            inspector,
+            writer => new ChainUpkeep(writer, archive, options, retention, bases, inspector, threads, time, logger)
             {
                 ReadKeepRule = () => shared.Settings.Safer.BackupKeep,
                 NoteMembers = chain => notes.Add(chain, timeline.PeerUrls),

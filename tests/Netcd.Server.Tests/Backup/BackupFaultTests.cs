@@ -96,6 +96,49 @@ public sealed class BackupFaultTests : IDisposable
     }
 
     [Fact]
+    public async Task A_member_that_starts_on_a_chain_with_a_lost_segment_saves_a_new_base()
+    {
+        await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a");
+        await PutAndWaitAsync(run, "lost");
+        var lost = run.Store.Objects.List("log/", after: "")[^1];
+        await PutAndWaitAsync(run, "later");
+        await run.Cluster.StopAsync("a");
+        run.Store.Objects.Delete(lost);
+
+        await run.Cluster.RestartAsync("a");
+        await run.Cluster.PublishedAsync();
+        await run.UntilAsync("it has healed", () => run.Cluster["a"].ArchiveStatus is { Losses: 1, NeedsBase: false, Damage: null }
+            && run.ReadSpans() is [{ Bases.Count: 2 }]);
+        await PutAndWaitAsync(run, "last");
+
+        Assert.Equal(await run.DescribeAsync(), run.Restore(new(), run.ReadSpans()));
+        Assert.Equal(1, run.Log.Count("the backup needs a new base"));
+    }
+
+    [Fact]
+    public async Task A_member_reads_a_base_after_a_day_and_replaces_it_if_it_is_damaged()
+    {
+        await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a");
+        await run.Cluster.StopAsync("a");
+        run.Cluster.Clock.Jump(TimeSpan.FromDays(1));
+        run.BeforeCreate = name =>
+        {
+            if (name.StartsWith("bases/", StringComparison.Ordinal) && run.Store.ListBases() is [_])
+            {
+                Damage(BaseName.Parse(name)!.Value.PartName(0)); // That of the new day.
+            }
+        };
+
+        await run.Cluster.RestartAsync("a");
+        await run.UntilAsync("it has healed", () => run.Store.ListBases().Count == 3
+            && run.Cluster["a"].ArchiveStatus is { LastReadingMs: > 0, NeedsBase: false, Damage: not null });
+
+        Assert.Contains("checksum does not match", run.Cluster["a"].ArchiveStatus!.Damage, StringComparison.Ordinal);
+        await PutAndWaitAsync(run, "last");
+        Assert.Equal(await run.DescribeAsync(), run.Restore(new(), [run.ReadSpans()[0] with { Bases = [run.Store.ListBases()[2]] }]));
+    }
+
+    [Fact]
     public async Task An_emptied_store_gets_a_new_base()
     {
         await using var run = await ArchivedCluster.StartAsync(Archive, static options => options, "a");

@@ -763,6 +763,21 @@ internal static partial class MemberLog
         Message = "a point of --backup-keep was not stored, and is tried again: {Reason}")]
     public static partial void ArchivePointNotKept(ILogger logger, string reason);
 
+    [LoggerMessage(EventId = 7650, Level = LogLevel.Error,
+        Message = "the backup needs a new base, which its writer saves by itself: {Damage} Check what deletes or changes its objects")]
+    public static partial void ArchiveNeedsBase(ILogger logger, string damage);
+
+    [LoggerMessage(EventId = 7651, Level = LogLevel.Error,
+        Message = "an earlier or a kept point of the backup may not restore: {Damage} \"netcdctl archive status\" shows what does")]
+    public static partial void ArchiveDamaged(ILogger logger, string damage);
+
+    [LoggerMessage(EventId = 7652, Level = LogLevel.Warning,
+        Message = "the backup could not be checked for lost objects, and that is tried again: {Reason}")]
+    public static partial void ArchiveNotChecked(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 7653, Level = LogLevel.Information, Message = "read all parts of {Base} in the backup: their checksums match")]
+    public static partial void ArchiveBaseRead(ILogger logger, string @base);
+
     [LoggerMessage(EventId = 6450, Level = LogLevel.Error,
         Message = "the backup's writer has met a bug in netcd, and begins anew; the cluster is not affected")]
     public static partial void ArchiveInconsistent(ILogger logger, Exception bug);

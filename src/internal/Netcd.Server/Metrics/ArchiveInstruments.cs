@@ -52,6 +52,14 @@ internal static class ArchiveInstruments
             "netcd_backup_snapshot_failed",
             "On the writer, whether the last base, or an agent's last snapshot of etcd, has failed.",
             static status => status.IsWriter && status.SnapshotFailure is not null ? 1 : 0);
+        AddGauge(
+            "netcd_backup_is_damaged",
+            "On the writer, whether the latest point needs a new base, a kept point is not intact, or a base has failed when it was read.",
+            static status => status.IsWriter && status.Damage is not null ? 1 : 0);
+        AddGauge(
+            "netcd_backup_base_read_timestamp_seconds",
+            "On the member that writes, when the daily reading of a base last ended; 0 if it never has.",
+            static status => status.IsWriter ? status.LastReadingMs / 1000 : null);
         AddVerification(
             "netcd_backup_verification_timestamp_seconds",
             "On the writer, when the backup was last verified; 0 if it never was.",
@@ -67,7 +75,8 @@ internal static class ArchiveInstruments
             unit: null,
             "On the writer, 1 for each of those histories.");
         meter.CreateObservableCounter(
-            "netcd_backup_gaps_total", () => readStatus()?.Gaps ?? 0, unit: null, "Spans of time that the backup has missed.");
+            "netcd_backup_gaps_total", () => readStatus() is { } status ? status.Gaps + status.Losses : 0, unit: null,
+            "Spans of time that the backup has missed, and objects that it has lost.");
 
         void AddVerification(string name, string help, Func<Verification?, double?> read) =>
             AddGauge(name, help, status => status.IsWriter ? read(Verification.Decisive(status.Verifications ?? [])) ?? 0 : null);

@@ -40,6 +40,9 @@ public sealed record ArchiveOptions(string Url)
     /// <summary>How often the writer looks for the claims of others.</summary>
     internal TimeSpan CheckInterval => 2.5 * UploadInterval;
 
+    /// <summary>How often the writer checks by names that its newest base and the segments after it are there.</summary>
+    internal TimeSpan IntegrityInterval { get; init; } = TimeSpan.FromMinutes(5);
+
     /// <summary>How long a claim is on trial: until an original has looked, and has voided it.</summary>
     internal TimeSpan TrialTime => CheckInterval + UploadInterval;
 

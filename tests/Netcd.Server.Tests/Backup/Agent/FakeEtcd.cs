@@ -54,6 +54,9 @@ internal sealed class FakeEtcd
 
     public bool BreaksSnapshots { get; set; }
 
+    /// <summary>Null if its port serves only gRPC.</summary>
+    public bool? HasV2Keys { get; set; } = false;
+
     /// <summary>Whether connections outlive a restore, as those to a gRPC proxy do.</summary>
     public bool IsBehindProxy { get; set; }
 
@@ -205,6 +208,8 @@ internal sealed class FakeEtcd
                     ? throw new EtcdException("unknown method AuthStatus") { IsUnimplemented = true }
                     : new((long)etcd._users.Auth.Revision, etcd._users.Auth.IsEnabled),
                 cancellationToken);
+
+        public Task<bool?> HasV2KeysAsync(CancellationToken cancellationToken) => Task.FromResult(etcd.HasV2Keys);
 
         public Task<long> ReadGrantedTtlAsync(long lease, CancellationToken cancellationToken) =>
             RespondAsync(() => etcd.Leases.GetValueOrDefault(lease), cancellationToken);

@@ -86,9 +86,10 @@ public sealed class ArchiveReplay : IDisposable
     public static ArchiveReplay Open(
         ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, string near, Action<long> onRead, Action<long>? onBase = null)
     {
-        var replay = OpenBase(archive, span, pointInTime, near, onRead, onBase);
+        ArchiveReplay? replay = null;
         try
         {
+            replay = OpenBase(archive, span, pointInTime, near, onRead, onBase);
             while (replay.MoveNext(pointInTime))
             {
                 // It applies one write.
@@ -98,11 +99,22 @@ public sealed class ArchiveReplay : IDisposable
                 ? throw new ArchiveException($"The backup has no moment with {pointInTime}. The nearest is {replay.Point}.")
                 : replay;
         }
-        catch
+        catch (Exception failure)
         {
-            replay.Dispose();
+            replay?.Dispose();
+
+            // After a loss, only a base may still have that very revision or index.
+            if (failure is ArchiveException && pointInTime is { Time: null, IsChosen: true }
+                && span.Bases.Skip(1).SkipWhile(name => !IsAtPoint(name)).ToList() is [_, ..] later)
+            {
+                return Open(archive, span with { Bases = later }, pointInTime, near, onRead, onBase);
+            }
+
             throw;
         }
+
+        bool IsAtPoint(BaseName name) => archive.FindUsable([name], onFault: static _ => { })?.Manifest.Point is { } point
+            && (point.Revision == pointInTime.Revision || point.V2Index == pointInTime.V2Index);
     }
 
     /// <summary>Rebuilds the last point in time that can be read. The damage is null if that is the end of the span.</summary>

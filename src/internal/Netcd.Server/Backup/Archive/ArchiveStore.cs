@@ -16,13 +16,16 @@ public sealed class ArchiveStore : IDisposable
     internal const string KeptFolder = "kept/";
 
     /// <summary>Two writers of one cluster cut the log differently, so the end may have a lower number than a base's head.</summary>
-    private const int NumberMargin = 100;
+    internal const int NumberMargin = 100;
 
     private readonly ObjectSeal _seal;
     private readonly TimeProvider _clock;
     private Tuple<WriterClaim, ReadOnlyMemory<byte>>? _lastClaim;
 
     private ArchiveStore(IObjectStore objects, ObjectSeal seal, TimeProvider clock) => (Objects, _seal, _clock) = (objects, seal, clock);
+
+    /// <summary>Whether it has a key, and therefore reads only encrypted objects.</summary>
+    public bool HasKey => KeyId is not null;
 
     internal IObjectStore Objects { get; }
 

@@ -22,6 +22,9 @@ public sealed record Heartbeat(ChainName Chain, ulong Index, long TimeMs)
     /// <summary>Why the last base, or an agent's last snapshot, has failed; empty if it has not.</summary>
     public string Failure { get; init; } = "";
 
+    /// <summary>Whether an agent has found v2 keys in etcd, which it cannot back up.</summary>
+    public bool LacksV2Keys { get; init; }
+
     internal string Name => $"{FolderOf(Chain.Cluster)}{TimeMs:x16}-{Chain.History:x8}";
 
     /// <summary>Returns the newest of a span's chain; null if there is none, or if the chain has lost what it vouches for.</summary>
@@ -42,6 +45,7 @@ public sealed record Heartbeat(ChainName Chain, ulong Index, long TimeMs)
                 {
                     UsersMs = input.ReadInt64(),
                     Failure = input.ReadString(),
+                    LacksV2Keys = input.BaseStream.Position < input.BaseStream.Length && input.ReadBoolean(),
                 });
                 return found.Chain == span.Chain && found.Index <= span.Last.Id.Index ? found : null;
             }
@@ -79,6 +83,7 @@ public sealed record Heartbeat(ChainName Chain, ulong Index, long TimeMs)
             output.Write(TimeMs);
             output.Write(UsersMs);
             output.Write(Failure);
+            output.Write(LacksV2Keys);
         }));
         archive.TryDelete(previous is null || previous.Name == Name ? [] : [previous.Name]);
     }

@@ -12,6 +12,9 @@ internal sealed class SegmentPath(ArchiveStore archive, ChainName chain)
     private ulong[]? _version1;
     private ulong _version1After;
 
+    /// <summary>The lowest number at which to look for the segment before a missing one.</summary>
+    public long NumberMin { get; init; }
+
     /// <summary>Returns the segments with the writes after an index, up to a head. The first is on top.</summary>
     public Stack<LogSegmentName> Find(ulong after, ChainHead end)
     {
@@ -38,6 +41,9 @@ internal sealed class SegmentPath(ArchiveStore archive, ChainName chain)
     /// <summary>Returns the object of a segment that <see cref="Find"/> has returned.</summary>
     public ListedObject ObjectOf(LogSegmentName name) => _listed[name];
 
+    /// <summary>Returns the last index of a segment; null if none has that number.</summary>
+    public ulong? FindLastIndex(long number) => WithNumber(number).Min(static name => (ulong?)name.Last);
+
     /// <summary>netcd 0.2.0 names no parent. It may have gone on from the head of a base that a later release wrote.</summary>
     private LogSegmentName? FindExact(long number, ulong last, uint writer) =>
         WithNumber(number).Where(name => name.Last == last && (writer == 0 || name.Writer == writer))
@@ -45,7 +51,7 @@ internal sealed class SegmentPath(ArchiveStore archive, ChainName chain)
 
     private LogSegmentName? FindEarlier(long number, ulong last, uint writer, ulong after)
     {
-        for (var earlier = number - 1; writer != 0 && earlier > 0; earlier--)
+        for (var earlier = number - 1; writer != 0 && earlier > Math.Max(0, NumberMin); earlier--)
         {
             if (WithNumber(earlier).Where(name => name.Last < last).ToList() is [_, ..] found)
             {

@@ -35,7 +35,7 @@ internal sealed class ArchiveRetention(ArchiveStore archive, OpenChain chain, Ti
 
         // A base of a wrong clock may seem old or yet to come. Neither decides about the bases before it.
         var notKept = own.TakeWhile(name => name.TakenMs <= oldestMs || name.TakenMs > archive.NowMs).ToList();
-        var oldest = own[Math.Max(0, notKept.FindLastIndex(name => name.TakenMs <= oldestMs))];
+        var oldest = notKept.Skip(1).Reverse().Where(name => name.TakenMs <= oldestMs && !LacksParts(name)).FirstOrDefault(own[0]);
         var expired = own[..own.IndexOf(oldest)].Concat(listed.Except(all)).ToHashSet();
         var kept = all.Except(expired).ToHashSet();
         Invariant.Holds(kept.Contains(oldest));
@@ -63,6 +63,9 @@ internal sealed class ArchiveRetention(ArchiveStore archive, OpenChain chain, Ti
     }
 
     private bool IsOfTimeline(ChainName other) => other.Cluster == _current.Cluster && other.History == _current.History;
+
+    /// <summary>The points in time after such a base restore only from the one before it.</summary>
+    private bool LacksParts(BaseName name) => NameCheck.FindInBase(archive, name) is (not null, not null);
 
     private bool IsAbandoned(long startMs) => _nowMs - startMs > AbandonedAfterMs;
 

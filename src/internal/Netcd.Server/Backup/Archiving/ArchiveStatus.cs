@@ -32,6 +32,18 @@ public sealed record ArchiveStatus(bool IsWriter, DateTimeOffset? LastWrite, Dat
     /// <summary>Why the last base, or an agent's last snapshot, has failed; null if it has not.</summary>
     public string? SnapshotFailure { get; init; }
 
+    /// <summary>Whether the newest base, or a segment after it, is lost or damaged.</summary>
+    public bool NeedsBase { get; init; }
+
+    /// <summary>That damage, or else one in a kept point or in the content of an earlier base; null if none is known.</summary>
+    public string? Damage { get; init; }
+
+    /// <summary>When a member last read a whole base, in Unix time; 0 if none has, and null for an agent.</summary>
+    public long? LastReadingMs { get; init; }
+
+    /// <summary>The lost or damaged objects that this writer has found since its start. Each may be a gap.</summary>
+    public long Losses { get; init; }
+
     /// <summary>The newest of each kind; null until the writer has read them.</summary>
     public IReadOnlyList<Verification>? Verifications { get; init; }
 

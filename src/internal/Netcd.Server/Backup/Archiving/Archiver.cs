@@ -20,6 +20,7 @@ internal sealed class Archiver(
     ChainFinder finder,
     ClaimJudge judge,
     FollowerWatch watch,
+    BackupInspector inspector,
     Func<ChainWriter, ChainUpkeep> startUpkeep,
     IMemberThreads threads,
     TimeProvider time,
@@ -390,6 +391,7 @@ internal sealed class Archiver(
         // Last, so that a failure to read them hides no lost base.
         var verifications = await threads.CallAsync(() => Verification.Read(archive, name.Chain.TimelineId));
         _status = _status with { Verifications = verifications };
+        inspector.OnVerifications(verifications);
         return true;
     }
 
@@ -421,7 +423,7 @@ internal sealed class Archiver(
         }
 
         _isResponsible = choice.IsChosen || _session is not null || (_search is not null && _isFailing);
-        var status = _status with
+        var status = inspector.AddTo(_status, _session?.Chain) with
         {
             State = State,
             ClearBases = _session?.Upkeep.ClearBases ?? 0,

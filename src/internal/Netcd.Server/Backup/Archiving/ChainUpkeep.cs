@@ -7,7 +7,7 @@ using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Backup.Archiving;
 
-/// <summary>Writes one writer's bases and kept points, and deletes what has expired, one job at a time, beside the segments.</summary>
+/// <summary>Writes one writer's bases and kept points, checks them, and deletes what has expired. One job runs at a time.</summary>
 internal sealed class ChainUpkeep : IDisposable
 {
     /// <summary>A base is due when the log after the last is as large as that, and as this.</summary>
@@ -23,6 +23,7 @@ internal sealed class ChainUpkeep : IDisposable
     private readonly ArchiveOptions _options;
     private readonly RetentionChoice _retentionChoice;
     private readonly BaseWriter _bases;
+    private readonly BackupInspector _inspector;
     private readonly IMemberThreads _threads;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -33,8 +34,8 @@ internal sealed class ChainUpkeep : IDisposable
     private readonly Deadline _count;
     private readonly Deadline _keep;
     private Task<(BaseName Name, BaseManifest Manifest)>? _base;
-    private Task? _chore; // A deletion, a count, notes, or the keeping of a point.
-    private bool _isKeeping;
+    private Task? _chore; // A deletion, a count, notes, a check, or the keeping of a point.
+    private bool _isChoreOptional;
     private volatile bool _areMembersNoted;
     private string? _baseFailure;
     private volatile string? _keepFailure;
@@ -42,10 +43,11 @@ internal sealed class ChainUpkeep : IDisposable
 
     public ChainUpkeep(
         ChainWriter writer, ArchiveStore archive, ArchiveOptions options, RetentionChoice retention, BaseWriter bases,
-        IMemberThreads threads, TimeProvider time, ILogger logger)
+        BackupInspector inspector, IMemberThreads threads, TimeProvider time, ILogger logger)
     {
         (_writer, _archive, _options, _bases, _threads, _time, _logger) = (writer, archive, options, bases, threads, time, logger);
         _retentionChoice = retention;
+        _inspector = inspector;
         _startedAt = time.GetTimestamp();
         _retry = new Deadline(time);
         _retention = new Deadline(time);
@@ -70,7 +72,7 @@ internal sealed class ChainUpkeep : IDisposable
     public string? BaseFailure => _baseFailure ?? _keepFailure;
 
     /// <summary>Whether it runs a job that is of use even if the chain ends here: a first base, or a deletion.</summary>
-    public bool IsNeeded => (_chore is not null && !_isKeeping) || (_base is not null && Chain.Base is null);
+    public bool IsNeeded => (_chore is not null && !_isChoreOptional) || (_base is not null && Chain.Base is null);
 
     /// <summary>The job that runs, or a completed task.</summary>
     public Task Job => _base ?? _chore ?? Task.CompletedTask;
@@ -113,13 +115,18 @@ internal sealed class ChainUpkeep : IDisposable
             && ReadKeepRule() is { KeepsAny: true } rule)
         {
             var points = new PeriodicPoints(_archive, _abandon.Token);
-            _isKeeping = true;
+            _isChoreOptional = true;
             _chore = _threads.Run(() => Keep(points, rule, name, manifest));
         }
         else if (mayStartBase && _archive.KeyId is not null && _count.IsDue)
         {
             var own = Chain.Name;
             _chore = _threads.Run(() => CountClearBases(own));
+        }
+        else if (mayStartBase && mayDelete && _inspector.IsDue && Chain.Base is var (newest, _))
+        {
+            _isChoreOptional = true;
+            _chore = _inspector.Start(Chain, newest, _threads, _abandon.Token);
         }
     }
 
@@ -134,7 +141,7 @@ internal sealed class ChainUpkeep : IDisposable
 
         _base = null;
         _chore = null;
-        _isKeeping = false;
+        _isChoreOptional = false;
         HasFailed = !job.IsCompletedSuccessfully;
         _baseFailure = saving is null ? _baseFailure : saving.Exception?.GetBaseException().Message;
         if (HasFailed)
@@ -190,6 +197,7 @@ internal sealed class ChainUpkeep : IDisposable
     private bool OnBaseSaved((BaseName Name, BaseManifest Manifest) saved)
     {
         var gap = Chain.Base is null ? Chain.Gap : null;
+        _inspector.OnBaseSaved(Chain);
         Chain.Base = saved;
         _areMembersNoted = false;
         _retention.Set(TimeSpan.Zero);
@@ -204,6 +212,7 @@ internal sealed class ChainUpkeep : IDisposable
 
     /// <summary>An idle cluster renews its base too, so that no object has to stay readable for much longer than the retention.</summary>
     private bool IsBaseDue(long nowMs) => Chain.Base is not var (name, manifest)
+        || _inspector.IsRepairDue(Chain)
         || nowMs - name.TakenMs >= Math.Max(_options.RetentionOrDefault.TotalMilliseconds, _options.CheckInterval.TotalMilliseconds)
         || (Chain.Head.Last.Id.Index > name.Index
             && (Chain.Head.Segments - manifest.Head.Segments >= _options.SegmentsPerBase

@@ -14,7 +14,7 @@ public static class AgentInstruments
             "On a backup agent, the newest revision that it has made restorable.");
         meter.CreateObservableGauge(
             "netcd_backup_lacks_v2_keys", () => readStatus().LacksV2Keys ? 1L : 0, unit: null,
-            "On a backup agent, whether etcd has v2 keys, which the agent cannot back up.");
+            "On a backup agent, whether etcd has v2 keys.");
         meter.CreateObservableCounter(
             "netcd_backup_differences_total", () => readStatus().Differences, unit: null,
             "On a backup agent, how often its backup has differed from etcd.");

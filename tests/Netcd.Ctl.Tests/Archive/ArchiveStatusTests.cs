@@ -36,6 +36,109 @@ public sealed class ArchiveStatusTests : ContinuousBackupTest
     }
 
     [Fact]
+    public async Task The_status_promises_only_what_has_all_its_objects()
+    {
+        Backup = ["--backup-url", Folder.Child("backup")];
+        string lost;
+        using (var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("member") }))
+        {
+            await WaitForAsync("1 base");
+            await PutAsync(member, revision: 2);
+            await PutAsync(member, revision: 3);
+            lost = Files("log").Max()!;
+            await PutAsync(member, revision: 4);
+        }
+
+        await SucceedAsync("archive", "verify");
+        Assert.Contains("\nencrypted: no\n", await SucceedAsync("archive", "status"), StringComparison.Ordinal);
+        File.Move(lost, Folder.Child("lost"));
+
+        await AssertFailsAsync(@"restores: .* to \S+ \(revision 2,(?s:.*)FAULT: The latest point does not restore: .* segment", "status");
+        await AssertFailsAsync(@" to \S+ \(revision 2,", "list");
+        await SucceedAsync("restore", "--revision", "2", "--output-file", Folder.Child("2.db"));
+
+        File.Move(Folder.Child("lost"), lost);
+        await SucceedAsync("archive", "status");
+        Directory.Delete(Folder.Child("backup/parts"), recursive: true);
+        await AssertFailsAsync(@"restores:  nothing(?s:.*)lost:      The backup's object parts/", "status");
+
+        async Task PutAsync(BothApisFixture.TestMember member, int revision)
+        {
+            await member.PutAsync("key", $"{revision}");
+            await WaitForAsync($"(revision {revision},");
+        }
+    }
+
+    [Fact]
+    public async Task Kept_points_are_verified_in_turn_and_a_damaged_one_is_a_fault_until_it_verifies_again()
+    {
+        await File.WriteAllTextAsync(Folder.Child("key"), new string('a', 64));
+        Backup = ["--backup-url", Folder.Child("backup"), "--backup-key-file", Folder.Child("key")];
+        using (await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("member") }))
+        {
+            await WaitForAsync("1 base");
+        }
+
+        await SucceedAsync("archive", "keep", "one");
+        await SucceedAsync("archive", "keep", "two");
+        var part = Files("kept/parts").First(static path => path.Contains("=two", StringComparison.Ordinal));
+        File.Move(part, Folder.Child("part"));
+        await AssertFailsAsync("FAULT: The kept point two .* is missing", "status");
+        await File.WriteAllTextAsync(part, "damaged");
+
+        Assert.Contains("kept point one", await SucceedAsync("archive", "verify"), StringComparison.Ordinal);
+        Assert.Equal(5, (await RunAsync("archive", "verify")).ExitCode);
+        Assert.Contains("kept point one", await SucceedAsync("archive", "verify"), StringComparison.Ordinal);
+        await AssertFailsAsync("encrypted: yes\n(?s:.*)FAULT: The kept point two .* is damaged", "status");
+
+        File.Move(Folder.Child("part"), part, overwrite: true);
+        await SucceedAsync("archive", "verify", "--kept", "two");
+        await SucceedAsync("archive", "status");
+    }
+
+    [Fact]
+    public async Task A_failed_verification_gets_a_new_base_and_the_next_one_does_not_blame_that()
+    {
+        Backup = ["--backup-url", Folder.Child("backup")];
+        var options = new ServerOptions { DataDir = Folder.Child("member") };
+        using (await StartAsync(NetcdProgram, options))
+        {
+            await WaitForAsync("1 base");
+        }
+
+        await File.WriteAllTextAsync(Files("parts")[0], "damaged");
+        Assert.Equal(5, (await RunAsync("archive", "verify")).ExitCode);
+        using var member = await StartAsync(NetcdProgram, options);
+        await WaitForAsync("2 bases");
+
+        await SucceedAsync("restore", "--output-file", Folder.Child("latest.db"));
+        Assert.Equal(5, (await RunAsync("archive", "verify")).ExitCode);
+        Assert.Single(Files("readings"));
+        var doctor = await Netcdctl.RunAsync("netcdctl", ["--endpoints", member.Url, "doctor"], input: "", S3.Variables);
+        Assert.Contains("The backup has lost or damaged objects", doctor.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Doctor_refuses_the_backup_of_another_cluster_even_if_that_has_the_same_ID()
+    {
+        string[] backup = Backup = ["--backup-url", Folder.Child("backup")];
+        var options = new ServerOptions { DataDir = Folder.Child("member") };
+        using (await StartAsync(NetcdProgram, options))
+        {
+            await WaitForAsync("1 base");
+        }
+
+        await SucceedAsync("archive", "verify");
+        Backup = [];
+        using var other = await StartAsync(NetcdProgram, options with { DataDir = Folder.Child("other") });
+        Backup = backup;
+
+        var result = await RunAsync("--endpoints", other.Url, "doctor");
+
+        Assert.True(result.ExitCode == 5 && result.Output.Contains("is not this cluster's", StringComparison.Ordinal), $"{result}");
+    }
+
+    [Fact]
     public async Task A_restore_refuses_a_time_after_the_end_and_the_cluster_of_a_chosen_point_misses_no_later_write()
     {
         Backup = ["--backup-url", Folder.Child("backup")];
@@ -87,5 +190,14 @@ public sealed class ArchiveStatusTests : ContinuousBackupTest
         Assert.True(status.ExitCode == 5 && status.Output.Contains($"same time as history {own}", StringComparison.Ordinal), $"{status}");
         await SucceedAsync("archive", "status", "--history", own);
         Assert.Contains("Choose with --history", (await RunAsync("archive", "keep", "name")).Errors, StringComparison.Ordinal);
+    }
+
+    private string[] Files(string folder) => Directory.GetFiles(Folder.Child($"backup/{folder}"), "*", SearchOption.AllDirectories);
+
+    private async Task AssertFailsAsync(string pattern, string command)
+    {
+        var result = await RunAsync("archive", command);
+        Assert.True(result.ExitCode == 5, $"{result}");
+        Assert.Matches(pattern, result.Output);
     }
 }

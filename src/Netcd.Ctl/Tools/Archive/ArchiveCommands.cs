@@ -32,7 +32,7 @@ internal static class ArchiveCommands
                 IsEtcdctlCommand = false,
                 Flags = ArchiveFlags.Source,
                 Activity = "listing the backup",
-                Run = static call => ArchiveSession.RunAsync(call, session => ListAsync(call, session)),
+                Run = static call => ArchiveSession.RunAsync(call, session => Task.FromResult(List(call, session))),
             },
             new("verify", "restore everything to a temporary file, and compare it with the cluster's hashes")
             {
@@ -40,9 +40,7 @@ internal static class ArchiveCommands
                 IsEtcdctlCommand = false,
                 Flags = [.. ArchiveFlags.Source, ArchiveFlags.Kept],
                 Activity = "verifying",
-                Run = static call => ArchiveSession.RunAsync(call, session => ArchiveFlags.KeptOf(call) is null
-                    ? ForEachHistory(call, session, Verify, records: true)
-                    : Task.FromResult(VerifyKept(call, session))),
+                Run = VerifyCommand.RunAsync,
             },
             new("changes", "list the changes of the keys with a prefix; a continuous backup adds their times and users")
             {
@@ -94,8 +92,8 @@ internal static class ArchiveCommands
     }
 
     /// <summary>A timeline that cannot be used does not hide the others.</summary>
-    private static Task<int> ForEachHistory(
-        Invocation call, ArchiveSession session, Action<Invocation, ArchiveSession, IReadOnlyList<ArchiveSpan>> run, bool records)
+    public static int ForEachHistory(
+        Invocation call, ArchiveSession session, Action<IReadOnlyList<ArchiveSpan>, Action<string>> run, bool records)
     {
         var exitCode = ExitCode.Success;
         var firstFault = "";
@@ -113,9 +111,10 @@ internal static class ArchiveCommands
                             + "Without --backup-key-file, this command shows it.");
                 }
 
-                run(call, session, ArchiveSpan.Read(session.Store, timeline, fault => Report(timeline.Key, fault)));
+                Action<string> report = fault => Report(timeline.Key, fault);
+                run(ArchiveSpan.Read(session.Store, timeline, report), report);
             }
-            catch (Exception problem) when (problem is ArchiveException || (problem is not IOException && DataCopy.IsDataError(problem)))
+            catch (Exception problem) when (IsDamage(problem))
             {
                 Report(timeline.Key, problem.Message);
             }
@@ -127,7 +126,7 @@ internal static class ArchiveCommands
             }
         }
 
-        return Task.FromResult(exitCode);
+        return exitCode;
 
         void Report(string timeline, string fault)
         {
@@ -137,35 +136,49 @@ internal static class ArchiveCommands
         }
     }
 
+    /// <summary>Whether the stored objects are at fault, and not the object store or the local disk.</summary>
+    public static bool IsDamage(Exception problem) =>
+        problem is ArchiveException || (problem is not IOException && DataCopy.IsDataError(problem));
+
+    public static void Print(Invocation call, IntactPeriod period, bool isAfterGap, string result)
+    {
+        var chain = period.Span.Chain;
+        var line = $"history {chain.TimelineId} of cluster {chain.Cluster:x}{(isAfterGap ? ", after a gap" : "")}: "
+            + $"from {period.First} to {period.Last}; {result}";
+        ResultPrinter.Print(call, line, json =>
+        {
+            json.WriteString("history", chain.TimelineId);
+            json.WriteString("cluster", $"{chain.Cluster:x}");
+            json.WriteBoolean("isAfterGap", isAfterGap);
+            json.WriteNumber("bases", period.Bases);
+            WritePeriod(json, period.First, period.Last);
+        });
+    }
+
     /// <summary>Kept points outlive their timeline.</summary>
-    private static async Task<int> ListAsync(Invocation call, ArchiveSession session)
+    private static int List(Invocation call, ArchiveSession session)
     {
         var kept = KeptPointState.ReadAll(session);
         var hasOnlyKept = kept is [var first, ..] && (session.NamesTimeline
             ? !session.AllTimelines.Any(timeline => timeline.Key == first.Name.Chain.TimelineId)
             : session.AllTimelines.Count == 0);
-        var exitCode = hasOnlyKept ? ExitCode.Success : await ForEachHistory(call, session, List, records: false);
+        var exitCode = hasOnlyKept ? ExitCode.Success : ForEachHistory(call, session, ListPeriods, records: false);
         foreach (var point in kept)
         {
             ResultPrinter.Print(call, $"kept point {point}", point.Write);
         }
 
         return kept.Any(static point => point.IsDamaged) ? ExitCode.ClusterNotHealthy : exitCode;
-    }
 
-    private static int VerifyKept(Invocation call, ArchiveSession session)
-    {
-        try
+        void ListPeriods(IReadOnlyList<ArchiveSpan> timeline, Action<string> report)
         {
-            var span = session.ReadHistory()[0];
-            session.Verify(span);
-            var point = new KeptPointState(span.Bases[0], span, Fault: null);
-            ResultPrinter.Print(call, $"kept point {point}; it restores as recorded", point.Write);
-            return ExitCode.Success;
-        }
-        catch (ArchiveException fault)
-        {
-            throw new CommandException(ExitCode.ClusterNotHealthy, $"Error:  {fault.Message}");
+            var integrity = TimelineIntegrity.Read(session.Store, timeline, CancellationToken.None);
+            foreach (var (position, period) in integrity.Periods.Index())
+            {
+                Print(call, period, isAfterGap: position > 0, Pluralizer.Of(period.Bases, "base", "bases"));
+            }
+
+            integrity.Losses.ToList().ForEach(report);
         }
     }
 
@@ -186,39 +199,5 @@ internal static class ArchiveCommands
         }
 
         return ExitCode.Success;
-    }
-
-    private static void List(Invocation call, ArchiveSession session, IReadOnlyList<ArchiveSpan> timeline)
-    {
-        foreach (var span in timeline)
-        {
-            Print(call, timeline, span, Pluralizer.Of(span.Bases.Count, "base", "bases"));
-        }
-    }
-
-    private static void Verify(Invocation call, ArchiveSession session, IReadOnlyList<ArchiveSpan> timeline)
-    {
-        foreach (var span in timeline)
-        {
-            var writes = session.Verify(span);
-            Print(
-                call, timeline, span,
-                $"{Pluralizer.Of(span.Bases.Count, "base", "bases")} and {Pluralizer.Of(writes, "write", "writes")} restore as recorded");
-        }
-    }
-
-    private static void Print(Invocation call, IReadOnlyList<ArchiveSpan> timeline, ArchiveSpan span, string result)
-    {
-        var (chain, isAfterGap) = (span.Chain, !ReferenceEquals(span, timeline[0]));
-        var line = $"history {chain.TimelineId} of cluster {chain.Cluster:x}{(isAfterGap ? ", after a gap" : "")}: "
-            + $"from {span.First} to {span.Last}; {result}";
-        ResultPrinter.Print(call, line, json =>
-        {
-            json.WriteString("history", chain.TimelineId);
-            json.WriteString("cluster", $"{chain.Cluster:x}");
-            json.WriteBoolean("isAfterGap", isAfterGap);
-            json.WriteNumber("bases", span.Bases.Count);
-            WritePeriod(json, span.First, span.Last);
-        });
     }
 }

@@ -6,15 +6,25 @@ namespace Netcd.Ctl.Tools.Archive;
 
 /// <summary>A kept point as the commands show it. Its time is that of its last write, and never that of its upload.</summary>
 /// <param name="Name">Its base.</param>
-/// <param name="Span">What it restores; null if it cannot be read.</param>
-/// <param name="Fault">Why it cannot be read.</param>
+/// <param name="Span">What it restores; null if it does not.</param>
+/// <param name="Fault">Why it does not restore.</param>
 internal sealed record KeptPointState(BaseName Name, ArchiveSpan? Span, ArchiveException? Fault)
 {
     /// <summary>A former key is no damage.</summary>
     public bool IsDamaged => Fault is { HasOtherKey: false };
 
-    public static IReadOnlyList<KeptPointState> ReadAll(ArchiveSession session) =>
-        [.. session.KeptPoints.Select(name => Read(session.Store, name))];
+    /// <summary>Also checks that each has its parts, and that its last reading has found no damage.</summary>
+    public static IReadOnlyList<KeptPointState> ReadAll(ArchiveSession session)
+    {
+        var archive = session.Store;
+        var readings = session.KeptPoints.Count > 0 ? new BaseReadings(archive) : null;
+        var all = session.KeptPoints.Select(name => (NameCheck.FindLoss(archive, name) ?? readings?.FindFault(name)) is { } damage
+            ? new KeptPointState(name, Span: null, new ArchiveException(damage))
+            : Read(archive, name)).ToList();
+
+        // One that was deleted meanwhile is not damaged.
+        return all.Exists(static point => point.IsDamaged) ? [.. all.IntersectBy(archive.ListKept(), static point => point.Name)] : all;
+    }
 
     public void Write(Utf8JsonWriter json)
     {

@@ -20,7 +20,7 @@ internal static class StatusCommand
     });
 
     /// <summary>The same for <c>doctor</c>, for which a backup that cannot be read is one more finding.</summary>
-    public static async Task<IEnumerable<Finding>> DiagnoseAsync(Invocation call)
+    public static async Task<IEnumerable<Finding>> DiagnoseAsync(Invocation call, BackupOwner? cluster)
     {
         List<Finding> findings = [];
         try
@@ -28,7 +28,7 @@ internal static class StatusCommand
             await ArchiveSession.RunAsync(call, session =>
             {
                 var state = BackupState.Read(session, call.Clock.GetUtcNow());
-                findings.AddRange(state.FindFaults().DefaultIfEmpty(new Finding(
+                findings.AddRange(state.FindFaults().Concat(cluster?.Check(state.Spans[^1]) ?? []).DefaultIfEmpty(new Finding(
                     FindingLevel.Good, $"The backup of cluster {state.Chain.Cluster:x} at --backup-url is current and verified")));
                 return Task.FromResult(ExitCode.Success);
             });
@@ -45,11 +45,19 @@ internal static class StatusCommand
     private static IEnumerable<string> Describe(BackupState state, long bytes, List<Finding> faults) =>
     [
         $"cluster:   {state.Chain.Cluster:x}, history {state.Chain.TimelineId}",
-        $"restores:  from {state.Spans[0].First} to {state.End}, {state.AgeOf(state.End.Time)}",
+        $"restores:  {(state.Restores is var (from, to) ? $"from {from} to {to}, {state.AgeOf(to.Time)}" : "nothing")}",
         .. state.Gaps.Select(static gap => $"gap:       from {gap.From} to {gap.To}").DefaultIfEmpty("gaps:      none"),
+        .. LossesOf(state).Take(BackupState.LossesShown).Select(static loss => $"lost:      {loss}"),
+        .. LossesOf(state).Count - BackupState.LossesShown is > 0 and var more ? [$"lost:      {more} more"] : Array.Empty<string>(),
         .. state.Kept.Select(static point => $"kept:      {point}"),
         $"users:     {(state.UsersTime is { } time ? $"as of {state.AgeOf(time)}" : "of unknown age")}",
         $"size:      {V3Output.Size(bytes)}",
+        "encrypted: " + state.ClearBases switch
+        {
+            null => "no",
+            0 => "yes",
+            { } count => $"yes, except for {Pluralizer.Of(count, "earlier base", "earlier bases")}",
+        },
         "verified:  " + (state.Verification is not { } last ? "never"
             : $"{(last.HasFailed ? "failed " : "")}{state.AgeOf(last.Time)}, in {Durations.Describe(last.Duration)}, "
                 + (last.IsByAgent ? "by the agent against etcd" : "by archive verify")),
@@ -57,13 +65,22 @@ internal static class StatusCommand
             .DefaultIfEmpty("The backup is current and verified."),
     ];
 
+    private static IReadOnlyList<string> LossesOf(BackupState state) => state.Integrity?.Losses ?? [];
+
     private static void Write(Utf8JsonWriter json, BackupState state, long bytes, List<Finding> faults)
     {
         json.WriteString("cluster", $"{state.Chain.Cluster:x}");
         json.WriteString("history", state.Chain.TimelineId);
         json.WriteBoolean("isCurrent", state.IsCurrent);
         json.WriteBoolean("isVerified", state.IsVerified);
-        ArchiveCommands.WritePeriod(json, state.Spans[0].First, state.End);
+        json.WriteBoolean("isEncrypted", state.ClearBases is not null);
+        json.WriteNumber("clearBases", state.ClearBases ?? state.Spans.Sum(static span => span.Bases.Count) + state.Kept.Count);
+        if (state.Restores is var (first, end))
+        {
+            ArchiveCommands.WritePeriod(json, first, end);
+        }
+
+        json.WriteTexts("lost", LossesOf(state));
         json.WriteStartArray("gaps");
         foreach (var (from, to) in state.Gaps)
         {

@@ -31,6 +31,9 @@ internal static class BackupDiagnosis
                 FindingLevel.Fault, $"The backup lacks the writes of the last {lag:0} s",
                 "Check --backup-url and --backup-key-file. The leader's log has the cause, unless a large base is still being saved.",
                 Alert.NetcdBackupBehind),
+            { IsBackupDamaged: true } => new(
+                FindingLevel.Fault, "The backup has lost or damaged objects", "\"netcdctl archive status\" shows what still restores.",
+                Alert.NetcdBackupUnverified),
             _ when members.Any(static member => member.IsApartFromBackup == true) => new(
                 FindingLevel.Warning, "The members do not share the backup: some cannot see what the writer uploads",
                 "Give all the same bucket, or mount the same directory on all. The backup is lost with the writer's disk.",

@@ -31,6 +31,8 @@ internal static class DoctorCommand
         var options = V2Session.OptionsOf(call);
         List<Finding> findings = [.. CertificateDiagnosis.CheckClient(options)];
         var (seeds, unreachable) = await ProbeEndpointsAsync(options);
+        var hasBackup = call.Flags.IsGiven("backup-url");
+        BackupOwner? owner = null;
         if (seeds.Count == 0)
         {
             findings.AddRange(unreachable.Select(endpoint => endpoint.Finding));
@@ -48,9 +50,10 @@ internal static class DoctorCommand
             findings.AddRange(await LoginCheck.CheckAsync(options, seeds[0].Url, key));
             var members = await CheckMembersAsync(options, seeds, findings);
             findings.AddRange(call.Flags.Switch("production") ? await ProductionDiagnosis.CheckAsync(options, members) : []);
+            owner = hasBackup ? await BackupOwner.ReadAsync(options with { Endpoints = [seeds[0].Url] }, members) : null;
         }
 
-        findings.AddRange(call.Flags.IsGiven("backup-url") ? await StatusCommand.DiagnoseAsync(call) : []);
+        findings.AddRange(hasBackup ? await StatusCommand.DiagnoseAsync(call, owner) : []);
         return DoctorReport.Print(
             call, [.. findings.Select(found => found.Level == FindingLevel.Good ? found : Explained(found))]);
 

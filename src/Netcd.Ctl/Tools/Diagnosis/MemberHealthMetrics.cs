@@ -128,6 +128,9 @@ internal sealed record MemberHealthMetrics
     /// <summary>Whether it encrypts the backup, and has found a part in clear text.</summary>
     public bool? HasClearBackup { get; private init; }
 
+    /// <summary>Whether it writes the backup, and has found lost or damaged objects there.</summary>
+    public bool? IsBackupDamaged { get; private init; }
+
     /// <summary>Whether it writes the continuous backup; null without <c>--backup-url</c>.</summary>
     public bool? IsBackupWriter { get; private init; }
 
@@ -236,6 +239,7 @@ internal sealed record MemberHealthMetrics
             PrefixQuotas = [.. ReadPrefixQuotas(metrics, "bytes"), .. ReadPrefixQuotas(metrics, "keys")],
             ActiveGuards = [.. Raised("netcd_guard_active").Select(static sample => (sample["guard"], sample["action"] == "refuse"))],
             LacksBackupUrl = Flag("netcd_backup_url_missing"),
+            IsBackupDamaged = Flag("netcd_backup_is_damaged"),
             IsBackupWriter = Flag("netcd_backup_is_writer"),
             HistoriesLeftBehind = [.. Raised("netcd_backup_history_left_behind").Select(static sample => sample["history"])],
             OtherHistories =

@@ -54,11 +54,11 @@ internal static class ArchiveInstruments
             static status => status.IsWriter && status.SnapshotFailure is not null ? 1 : 0);
         AddGauge(
             "netcd_backup_is_damaged",
-            "On the writer, whether the latest point needs a new base, a kept point is not intact, or a base has failed when it was read.",
+            "On the writer, whether a base, a kept point or the latest point is damaged.",
             static status => status.IsWriter && status.Damage is not null ? 1 : 0);
         AddGauge(
             "netcd_backup_base_read_timestamp_seconds",
-            "On the member that writes, when the daily reading of a base last ended; 0 if it never has.",
+            "On a member that writes, when a base was last read; 0 if never.",
             static status => status.IsWriter ? status.LastReadingMs / 1000 : null);
         AddVerification(
             "netcd_backup_verification_timestamp_seconds",
@@ -76,7 +76,7 @@ internal static class ArchiveInstruments
             "On the writer, 1 for each of those histories.");
         meter.CreateObservableCounter(
             "netcd_backup_gaps_total", () => readStatus() is { } status ? status.Gaps + status.Losses : 0, unit: null,
-            "Spans of time that the backup has missed, and objects that it has lost.");
+            "Gaps and lost objects in the backup.");
 
         void AddVerification(string name, string help, Func<Verification?, double?> read) =>
             AddGauge(name, help, status => status.IsWriter ? read(Verification.Decisive(status.Verifications ?? [])) ?? 0 : null);

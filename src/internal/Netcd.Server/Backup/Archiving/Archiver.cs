@@ -242,11 +242,7 @@ internal sealed class Archiver(
             Enter(search: null);
             _session = new Session(writer, startUpkeep(writer), time);
             _session.Check.Set(writer.IsOnTrial ? options.TrialTime : options.CheckInterval);
-            if (chain.Base is not null)
-            {
-                MemberLog.ArchiveContinued(logger, chain.Name.TimelineId, chain.From.Index);
-            }
-
+            AnnounceIfUploading(writer);
             return true;
         }
 
@@ -362,7 +358,13 @@ internal sealed class Archiver(
             return false;
         }
 
+        var wasOnTrial = session.Writer.IsOnTrial;
         judge.EndTrial(session.Writer);
+        if (wasOnTrial)
+        {
+            AnnounceIfUploading(session.Writer);
+        }
+
         tail.DropSaved(_status.SavedIndex);
         session.Checks++;
         if (_status.LeftBehind.Count > 0 || session.Checks == 1)
@@ -393,6 +395,15 @@ internal sealed class Archiver(
         _status = _status with { Verifications = verifications };
         inspector.OnVerifications(verifications);
         return true;
+    }
+
+    /// <summary>A claim on trial uploads nothing. After a restart of all members each makes one, and only the leader's lasts.</summary>
+    private void AnnounceIfUploading(ChainWriter writer)
+    {
+        if (writer is { IsOnTrial: false, Chain: { Base: not null } chain })
+        {
+            MemberLog.ArchiveContinued(logger, chain.Name.TimelineId, chain.From.Index);
+        }
     }
 
     private async Task ReadLeftBehindAsync(OpenChain chain)

@@ -23,7 +23,7 @@ internal sealed class BackupInspector(ArchiveStore archive, ArchiveOptions optio
 
     private HashSet<string> _reported = [];
     private Task _job = Task.CompletedTask;
-    private DateTimeOffset? _lastFailedVerification;
+    private DateTimeOffset? _lastVerification;
     private volatile Tuple<BaseName, string>? _broken;
     private volatile string? _otherDamage;
     private volatile int _losses;
@@ -55,13 +55,12 @@ internal sealed class BackupInspector(ArchiveStore archive, ArchiveOptions optio
         }
     }
 
-    /// <summary>A verification that has failed has left a record of the base, so the next check is due.</summary>
+    /// <summary>A new verification may have recorded damage, or its end, so the next check is due.</summary>
     public void OnVerifications(IReadOnlyList<Verification> verifications)
     {
-        var failed = verifications.Where(static one => one.HasFailed).Max(static one => (DateTimeOffset?)one.Time);
-        if (failed is not null && failed != _lastFailedVerification)
+        if (verifications.Max(static one => (DateTimeOffset?)one.Time) is { } newest && newest != _lastVerification)
         {
-            _lastFailedVerification = failed;
+            _lastVerification = newest;
             _check.Set(TimeSpan.Zero);
         }
     }

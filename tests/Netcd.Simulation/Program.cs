@@ -10,7 +10,7 @@ const string Usage = """
     usage: Netcd.Simulation --seed N [--only 1,2|none] [--clients N] [--until MS] [--minor 6|7] [--bug NAME [--leave-bug-out]] [--shrink]
            Netcd.Simulation --seeds N [--first N] [--parallel N] [--bug NAME]
            Netcd.Simulation --minutes M [--first N] [--parallel N]
-           Netcd.Simulation --backup-seed N [--seeds N] [--bug NAME]
+           Netcd.Simulation --backup-seed N [--seeds N] [--lose] [--bug NAME]
     All but the last take --damage, which also damages files.
     """;
 
@@ -109,7 +109,7 @@ int RunBackups()
     var passed = new List<BackupStatistics>();
     for (var seed = first; seed < first + count; seed++)
     {
-        using var simulation = new BackupSimulation(seed, mistake);
+        using var simulation = new BackupSimulation(seed, mistake) { LosesObjects = values.ContainsKey("--lose") };
         simulation.Log.Output = count == 1 ? Console.Out : null;
         try
         {

@@ -26,6 +26,12 @@ internal sealed class BackupChecks(BackupSimulation run, SimulationRandom random
         var timelines = store.ListBases().GroupBy(static name => name.Chain.History)
             .ToDictionary(static bases => bases.Key, bases => ArchiveSpan.Read(store, bases));
         var keys = timelines.ToDictionary(static timeline => timeline.Key, timeline => Verify(store, timeline.Value));
+        var losses = timelines.Values.SelectMany(spans => TimelineIntegrity.Read(store, spans, CancellationToken.None).Losses);
+        if (run.Bucket.EmptiedAt is null && (run.Log.FirstLoss ?? losses.FirstOrDefault()) is { } imagined)
+        {
+            Fail(Rule.StatusPromisesWhatRestores, $"nothing was lost, but: {imagined}");
+        }
+
         foreach (var (timeline, found) in keys)
         {
             CheckOwner(timeline, found);

@@ -25,6 +25,9 @@ internal sealed class BackupFaults(BackupSimulation run, SimulationRandom random
     /// <summary>What was injected, for a failure's report.</summary>
     public List<(TimeSpan At, BackupFault Fault, string Target)> Injected { get; } = [];
 
+    /// <summary>Those that it draws from.</summary>
+    public BackupFault[] Kinds { get; set; } = Enum.GetValues<BackupFault>();
+
     /// <summary>Whether all faults were injected, and have ended.</summary>
     public bool IsDone { get; private set; }
 
@@ -36,7 +39,7 @@ internal sealed class BackupFaults(BackupSimulation run, SimulationRandom random
             return;
         }
 
-        var fault = random.Pick(Enum.GetValues<BackupFault>());
+        var fault = random.Pick(Kinds);
         var cluster = random.Pick(run.Clusters);
         if (fault != BackupFault.CopyWhileCalm)
         {

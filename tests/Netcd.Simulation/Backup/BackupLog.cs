@@ -12,6 +12,12 @@ internal sealed class BackupLog(Timeline timeline)
     /// <summary>Where the lines go, with the true time; null for nowhere.</summary>
     public TextWriter? Output { get; set; }
 
+    /// <summary>The first report of a lost or damaged object; null if there was none.</summary>
+    public string? FirstLoss { get; private set; }
+
+    /// <summary>When each member has said that it now writes the backup.</summary>
+    public List<TimeSpan> Takeovers { get; } = [];
+
     public ILoggerFactory For(string host) => new HostLog(this, timeline, host);
 
     /// <summary>An archiver survives any exception, so the run asks.</summary>
@@ -35,6 +41,8 @@ internal sealed class BackupLog(Timeline timeline)
             if (eventId.Name?.StartsWith("Archive", StringComparison.Ordinal) == true)
             {
                 log._violation ??= exception as InvariantViolatedException;
+                log.FirstLoss ??= eventId.Name is "ArchiveNeedsBase" or "ArchiveDamaged" ? formatter(state, exception) : null;
+                log.Takeovers.AddRange(eventId.Name == "ArchiveContinued" ? [timeline.Now] : []);
                 log.Output?.WriteLine($"{timeline.Now.TotalSeconds:F3} s {host}: {formatter(state, exception)}");
             }
         }

@@ -25,4 +25,10 @@ internal enum BackupMistake
 
     /// <summary>A restore takes the time of a restart, or of a wrong clock, for the time of the write.</summary>
     TrustLateTimes,
+
+    /// <summary>The status takes a chain's first manifest and last segment as proof of all objects between them.</summary>
+    TrustEnds,
+
+    /// <summary>The writer checks its objects only at its start.</summary>
+    SkipChecks,
 }

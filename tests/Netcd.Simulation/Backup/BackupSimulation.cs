@@ -37,6 +37,9 @@ internal sealed class BackupSimulation : IDisposable
 
     public BackupMistake Mistake { get; }
 
+    /// <summary>Whether the bucket loses single objects. There are no clones and no wrong clocks then.</summary>
+    public bool LosesObjects { get; init; }
+
     public SimulationRandom Random { get; }
 
     public Timeline Timeline { get; } = new();
@@ -73,15 +76,24 @@ internal sealed class BackupSimulation : IDisposable
         try
         {
             Bootstrap();
+            var promises = LosesObjects ? StartLosses() : null;
             _faults.Start(count: 3 + Random.Below(8));
-            RunUntil(() => _faults.IsDone, TimeSpan.FromHours(1), "the faults to end");
+            RunUntil(() => _faults.IsDone && promises?.IsDone != false, TimeSpan.FromHours(1), "the faults to end");
             Settle();
             var repairs = Clusters.SelectMany(static cluster => cluster.Hosts).Sum(static host => host.Repairs);
             var checks = new BackupChecks(this, Random.Fork());
-            checks.Run();
+            if (promises is null)
+            {
+                checks.Run();
+            }
+            else
+            {
+                promises.Finish();
+            }
+
             return new BackupStatistics(
-                [.. _faults.Injected.Select(static injected => injected.Fault)], checks.TimesRestored, checks.TimesRefused, repairs,
-                $"{Trace.Hash:x16} {string.Join(' ', Bucket.Names)}");
+                [.. _faults.Injected.Select(static injected => injected.Fault)], promises?.Restored ?? checks.TimesRestored,
+                checks.TimesRefused, repairs, $"{Trace.Hash:x16} {string.Join(' ', Bucket.Names)}");
         }
 #pragma warning disable CA1031 // Whatever it is, the seed that found it must be named.
         catch (Exception failure)
@@ -91,7 +103,8 @@ internal sealed class BackupSimulation : IDisposable
             throw new SimulationFailedException(
                 failure is SimulationFailedException { Rule: var rule } ? rule : Rule.MembersRun,
                 $"{failure.Message}\nat {Timeline.Now.TotalSeconds:F3} s of\n  dotnet run --project tests/Netcd.Simulation -c Release -- "
-                    + $"--backup-seed {_seed}{(Mistake == BackupMistake.None ? "" : $" --bug {Mistake}")}{string.Concat(faults)}",
+                    + $"--backup-seed {_seed}{(LosesObjects ? " --lose" : "")}{(Mistake == BackupMistake.None ? "" : $" --bug {Mistake}")}"
+                    + string.Concat(faults.Concat(Bucket.Lost.Select(static name => $"\n  lost {name}"))),
                 failure);
         }
     }
@@ -103,6 +116,7 @@ internal sealed class BackupSimulation : IDisposable
         Bootstrap();
         Settle();
         var before = Bucket.Names.ToList();
+        Log.Takeovers.Clear();
         Clusters[0].Hosts.ForEach(static host => host.CutPower(CrashKind.KillProcess));
         Clusters[0].Hosts.ForEach(static host => host.Start());
         var end = Timeline.Now + TimeSpan.FromSeconds(20);
@@ -134,6 +148,8 @@ internal sealed class BackupSimulation : IDisposable
             KeyFile = CreateKey(),
             SegmentsPerBase = Random.Percent(50) ? 10_000 : 4 + Random.Below(10),
             Retention = Random.Percent(25) ? TimeSpan.FromSeconds(30) : TimeSpan.FromDays(7),
+            IntegrityInterval = Mistake == BackupMistake.SkipChecks ? TimeSpan.FromDays(1) : TimeSpan.FromSeconds(5),
+            Keep = LosesObjects ? new KeepRule(Daily: 1, Weekly: 0, Monthly: 0) : default,
         };
         var cluster = new BackupCluster(this, archive, original: null);
         ImmutableArray<InitialMember> members =
@@ -144,6 +160,18 @@ internal sealed class BackupSimulation : IDisposable
         }
 
         Observe();
+    }
+
+    private PromiseChecks StartLosses()
+    {
+        _faults.Kinds =
+        [
+            BackupFault.StoreFails, BackupFault.StoreIsSlow, BackupFault.Crash, BackupFault.CrashOfAll, BackupFault.Restart,
+            BackupFault.Partition, BackupFault.Freeze, BackupFault.NewKey,
+        ];
+        var promises = new PromiseChecks(this, Random.Fork());
+        promises.Start(losses: 1 + Random.Below(4));
+        return promises;
     }
 
     private void Observe()

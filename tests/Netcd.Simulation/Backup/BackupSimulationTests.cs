@@ -61,6 +61,25 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "Integration")]
+    public void Whatever_the_status_promises_after_a_loss_restores_exactly_and_the_writer_heals()
+    {
+        for (var i = 0; i < Math.Max(5, LongRun.Inputs(inFull: 15, inLongRun: 1500)); i++)
+        {
+            RunWithLosses(SeedList.FirstOfCommit + (ulong)i, BackupMistake.None);
+        }
+    }
+
+    [Theory]
+    [Trait("Tier", "Release")]
+    [InlineData(nameof(BackupMistake.TrustEnds), nameof(Rule.StatusPromisesWhatRestores))]
+    [InlineData(nameof(BackupMistake.SkipChecks), nameof(Rule.Recovery))]
+    public void A_check_that_overlooks_a_loss_is_found(string mistake, string rule) => Assert.Contains(
+        Enumerable.Range(1, (int)SeedsPerMistakeMax),
+        seed => Record.Exception(() => RunWithLosses((ulong)seed, Enum.Parse<BackupMistake>(mistake))) is SimulationFailedException failure
+            && $"{failure.Rule}" == rule);
+
+    [Fact]
     public void A_copy_and_its_original_do_not_share_an_emptied_timeline() => Run(seed: 246, BackupMistake.None);
 
     /// <summary>A follower knows no exact times just after its start, so with its segments a reader would refuse earlier times.</summary>
@@ -73,6 +92,8 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
 
         Assert.Equal(3, simulation.Clusters[0].Hosts.Count);
         Assert.Single(segments.DistinctBy(static name => name.Writer));
+        var restartedAt = simulation.Timeline.Now - TimeSpan.FromSeconds(20);
+        Assert.InRange((Assert.Single(simulation.Log.Takeovers) - restartedAt).TotalSeconds, 7, 10); // An election, and the trial.
     }
 
     [Fact]
@@ -107,6 +128,12 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
     private static bool LacksAFault(List<BackupStatistics> runs) =>
         runs.TrueForAll(static run => run.Repairs == 0)
         || Enum.GetValues<BackupFault>().Except(runs.SelectMany(static run => run.Faults)).Any();
+
+    private static void RunWithLosses(ulong seed, BackupMistake mistake)
+    {
+        using var simulation = new BackupSimulation(seed, mistake) { LosesObjects = true };
+        simulation.Run();
+    }
 
     private static BackupStatistics Run(ulong seed, BackupMistake mistake)
     {

@@ -22,12 +22,30 @@ internal sealed class SimulatedBucket(Timeline timeline, SimulationRandom random
     /// <summary>When it was last emptied; null if never.</summary>
     public TimeSpan? EmptiedAt { get; private set; }
 
+    /// <summary>The single objects that it has lost.</summary>
+    public List<string> Lost { get; } = [];
+
     public IEnumerable<string> Names => _objects.Keys;
 
     public void Empty()
     {
         _objects.Clear();
         EmptiedAt = timeline.Now;
+    }
+
+    /// <summary>Loses an object. Each folder is as likely as any other, and its newest object more likely than the others.</summary>
+    public void LoseObject()
+    {
+        string[] folders =
+        [
+            ArchiveStore.BaseFolder, ArchiveStore.PartFolder, ArchiveStore.LogFolder, ArchiveStore.LogFolder, ArchiveStore.KeptFolder, "",
+        ];
+        var folder = random.Pick(folders);
+        if (Names.Where(name => name.StartsWith(folder, StringComparison.Ordinal)).ToList() is [_, ..] names)
+        {
+            Lost.Add(random.Percent(30) ? names[^1] : random.Pick(names));
+            _objects.Remove(Lost[^1]);
+        }
     }
 
     /// <summary>An archiver survives any exception, so the run asks.</summary>

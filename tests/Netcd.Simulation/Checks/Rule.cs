@@ -87,6 +87,9 @@ internal enum Rule
     /// <summary>A restore to a time has every write before it and none after it, or is refused.</summary>
     RestoreToATimeHasEarlierWrites,
 
+    /// <summary>Whatever the status of a backup promises restores exactly, and no object that is there counts as lost.</summary>
+    StatusPromisesWhatRestores,
+
     /// <summary>No two objects of a backup are uploaded with the same name, whatever the store does about it.</summary>
     NoObjectOverwritten,
 

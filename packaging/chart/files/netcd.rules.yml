@@ -268,10 +268,12 @@ groups:
       description: 'Writes are still saved, but users may be missing, and a restore takes longer. The log has the cause.'
       runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdbackupsnapshotfailed'
   - alert: NetcdBackupUnverified
-    expr: netcd_backup_verification_failed == 1 or time() - (netcd_backup_verification_timestamp_seconds > 0) > 2 * 86400
+    expr: |
+      netcd_backup_verification_failed == 1 or netcd_backup_is_damaged == 1
+      or time() - (netcd_backup_verification_timestamp_seconds > 0) > 2 * 86400
     labels: {severity: critical}
     annotations:
-      summary: 'The last verification of the backup of {{ $labels.instance }} has failed, or is over two days old.'
+      summary: 'The backup of {{ $labels.instance }} is damaged, or its last verification has failed or is over two days old.'
       description: 'Run netcdctl archive status.'
       runbook_url: '{{ $externalURL }}/user/runbooks.md#netcdbackupunverified'
   - alert: NetcdSettingsDiffer

@@ -44,6 +44,7 @@ tests:
   - {series: 'netcd_backup_is_unreachable', values: '0x30'}
   - {series: 'netcd_backup_is_apart', values: '0x30'}
   - {series: 'netcd_backup_snapshot_failed', values: '0x30'}
+  - {series: 'netcd_backup_is_damaged', values: '0x30'}
   - {series: 'netcd_backup_verification_failed', values: '0x30'}
   - {series: 'netcd_backup_verification_timestamp_seconds', values: '0x30'}
   - {series: 'netcd_backup_histories_left_behind', values: '0x30'}

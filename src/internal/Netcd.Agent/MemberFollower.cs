@@ -34,7 +34,6 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         await SaveBacklogAsync(cancellationToken);
         var indexBefore = (await etcd.ReadStatusAsync(cancellationToken)).RaftIndex;
         var header = await etcd.ReadAsync(cancellationToken);
-        var raft = RaftCount.Of(header, indexBefore);
         _member = _member with { Header = header };
         var overlap = await ActAsync(await DecideAsync(etcd, cancellationToken), etcd) is Resumption.Watch(var from) ? from : (long?)null;
         if (overlap is null && taker.Pause > TimeSpan.Zero)
@@ -50,7 +49,7 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         _feeding = feed.Completion;
         try
         {
-            if (overlap is not null || await JoinBySnapshotAsync(etcd, header.Revision, raft, missed, cancellationToken))
+            if (overlap is not null || await JoinBySnapshotAsync(etcd, header, indexBefore, missed, cancellationToken))
             {
                 agent.Backlog.Bind(timeline.Appender!.Chain.Name); // An overlap or a snapshot has led here.
                 await ReadFeedAsync(etcd, feed, position, stopping, cancellationToken);
@@ -121,17 +120,17 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         return next;
     }
 
-    /// <summary>Brings the timeline to a revision, or beyond it. Returns false if the agent must connect again.</summary>
+    /// <summary>Brings the timeline to a header's revision, or beyond it. Returns false if the agent must connect again.</summary>
     private async Task<bool> JoinBySnapshotAsync(
-        IEtcdConnection etcd, long revision, RaftCount raft, ArrivalQueue? missed, CancellationToken cancellationToken)
+        IEtcdConnection etcd, EtcdHeader header, ulong indexBefore, ArrivalQueue? missed, CancellationToken cancellationToken)
     {
         var old = timeline.Appender?.Replica;
         var purpose = old is null ? "for a new base" : $"for what has happened since revision {old.Revision}";
         using (var snapshot = await taker.TakeAsync(etcd, copies: old is null ? 2 : 1, purpose, cancellationToken))
         {
-            if (snapshot.Revision < revision)
+            if (snapshot.Revision < header.Revision)
             {
-                throw new EtcdException($"the snapshot from {etcd.Endpoint} lacks revision {revision}");
+                throw new EtcdException($"the snapshot from {etcd.Endpoint} lacks revision {header.Revision}");
             }
 
             _member = _member with { NeedsSnapshot = false, CompactedRevision = snapshot.CompactedRevision };
@@ -143,14 +142,14 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
                     _opinion.OnAgreement();
                 }
 
-                var hasAllLater = difference is null && await agent.Threads.CallAsync(() => snapshot.TryQueue(revision, missed));
+                var hasAllLater = difference is null && await agent.Threads.CallAsync(() => snapshot.TryQueue(header.Revision, missed));
                 await ActAsync(Resumption.Decide(timeline.End, _member with { Snapshot = (difference, hasAllLater) }), etcd);
             }
 
             if (timeline.Appender is null)
             {
                 agent.Backlog.Delete(missed);
-                await BeginChainAsync(snapshot, raft);
+                await BeginChainAsync(snapshot, RaftCount.Of(header, indexBefore));
                 return true;
             }
         }
@@ -313,7 +312,6 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
         await timeline.BeginChainAsync(snapshot, raft);
         _member = _member with { CompactedRevision = snapshot.CompactedRevision };
         _unsavedSnapshot = (snapshot.Time.Ms, snapshot.UsersVersion);
-        _heartbeats.Hurry();
     }
 
     /// <summary>Reports what the last upload has made restorable. Without a base, that is nothing.</summary>
@@ -353,12 +351,9 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
     private async Task WaitAsync(ChainAppender appender, RevisionFeed feed, CancellationToken stopping, CancellationToken cancellationToken)
     {
         var pause = stopping.IsCancellationRequested
-            ? PauseAsync(StopInterval, cancellationToken)
-            : PauseAsync(agent.Options.Archive.UploadInterval, stopping);
+            ? Task.Delay(StopInterval, agent.Time, cancellationToken)
+            : Task.Delay(agent.Options.Archive.UploadInterval, agent.Time, stopping);
         await Task.WhenAny(pause, feed.Completion, appender.Job.IsCompleted ? pause : appender.Job);
         cancellationToken.ThrowIfCancellationRequested();
-
-        async Task PauseAsync(TimeSpan time, CancellationToken end) =>
-            await Task.Delay(time, agent.Time, end).ConfigureAwait(AgentContext.IgnoreFailure);
     }
 }

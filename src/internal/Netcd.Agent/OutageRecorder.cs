@@ -90,15 +90,10 @@ internal sealed class OutageRecorder(AgentContext agent, SnapshotTaker taker)
             return true; // etcd may have been restored, which only the follower can judge.
         }
 
-        if (position > last)
-        {
-            return false;
-        }
-
         var watches = next is Resumption.Watch;
-        if (!watches && taker.Pause > TimeSpan.Zero)
+        if (position > last || (!watches && taker.Pause > TimeSpan.Zero))
         {
-            return true;
+            return position <= last; // A pause ends, but what etcd has compacted does not return.
         }
 
         // The watch begins before the snapshot, so it has nothing to catch up on afterwards.

@@ -129,8 +129,11 @@ public sealed class ArchiveStatusTests : ContinuousBackupTest
         }
 
         await SucceedAsync("archive", "verify");
-        Backup = [];
+        Backup = ["--backup-url", Folder.Child("own")];
         using var other = await StartAsync(NetcdProgram, options with { DataDir = Folder.Child("other") });
+        await WaitForAsync("1 base");
+        await SucceedAsync("archive", "verify");
+        Assert.Contains("is current and verified", (await RunAsync("--endpoints", other.Url, "doctor")).Output, StringComparison.Ordinal);
         Backup = backup;
 
         var result = await RunAsync("--endpoints", other.Url, "doctor");

@@ -1,5 +1,6 @@
 using Netcd.EndToEnd.Tests.Cluster;
 using Netcd.TestKit.Clusters;
+using Netcd.TestKit.Processes;
 
 namespace Netcd.EndToEnd.Tests.Backup;
 
@@ -28,6 +29,13 @@ public sealed class AgentV2Tests
         Assert.Equal(fails ? 1 : 0, await site.ReadMetricAsync("netcd_backup_lacks_v2_keys"));
         if (fails)
         {
+            var copy = $"{cluster.Folder}/copy";
+            string[] save = ["backup", "--data-dir", cluster.Members[0].Options.DataDir, "--backup-dir", copy];
+            Assert.Equal(0, (await ChildProcess.RunAsync(TestServers.Netcdctl, save, new Dictionary<string, string>())).Status);
+            Assert.Contains(
+                Directory.GetFiles(copy, "*.snap", SearchOption.AllDirectories),
+                static file => File.ReadAllText(file).Contains("/service/my demo/config", StringComparison.Ordinal));
+
             using var deletion = (await http.DeleteAsync(new Uri(key.GetLeftPart(UriPartial.Path)))).EnsureSuccessStatusCode();
             site.Start();
             await site.UntilAsync("the fault ends", async () => (await ReadStatusAsync()).EndsWith("current and verified.\n"));

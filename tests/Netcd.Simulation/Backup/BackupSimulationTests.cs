@@ -80,6 +80,10 @@ public sealed class BackupSimulationTests(ITestOutputHelper output)
             && $"{failure.Rule}" == rule);
 
     [Fact]
+    public void A_revision_that_two_chains_share_restores_after_the_loss_of_the_later_base() =>
+        RunWithLosses(seed: 376, BackupMistake.None);
+
+    [Fact]
     public void A_copy_and_its_original_do_not_share_an_emptied_timeline() => Run(seed: 246, BackupMistake.None);
 
     /// <summary>A follower knows no exact times just after its start, so with its segments a reader would refuse earlier times.</summary>

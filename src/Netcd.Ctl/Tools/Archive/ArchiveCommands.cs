@@ -40,7 +40,7 @@ internal static class ArchiveCommands
                 IsEtcdctlCommand = false,
                 Flags = [.. ArchiveFlags.Source, ArchiveFlags.Kept],
                 Activity = "verifying",
-                Run = VerifyCommand.RunAsync,
+                Run = ArchiveVerifyCommand.RunAsync,
             },
             new("changes", "list the changes of the keys with a prefix; a continuous backup adds their times and users")
             {

@@ -20,7 +20,9 @@ internal static class StatusCommand
     });
 
     /// <summary>The same for <c>doctor</c>, for which a backup that cannot be read is one more finding.</summary>
-    public static async Task<IEnumerable<Finding>> DiagnoseAsync(Invocation call, BackupOwner? cluster)
+    /// <param name="call">The command.</param>
+    /// <param name="checkOwner">Finds out whether the last span is that of the cluster.</param>
+    public static async Task<IEnumerable<Finding>> DiagnoseAsync(Invocation call, Func<ArchiveSpan, IEnumerable<Finding>> checkOwner)
     {
         List<Finding> findings = [];
         try
@@ -28,7 +30,7 @@ internal static class StatusCommand
             await ArchiveSession.RunAsync(call, session =>
             {
                 var state = BackupState.Read(session, call.Clock.GetUtcNow());
-                findings.AddRange(state.FindFaults().Concat(cluster?.Check(state.Spans[^1]) ?? []).DefaultIfEmpty(new Finding(
+                findings.AddRange(state.FindFaults().Concat(checkOwner(state.Spans[^1])).DefaultIfEmpty(new Finding(
                     FindingLevel.Good, $"The backup of cluster {state.Chain.Cluster:x} at --backup-url is current and verified")));
                 return Task.FromResult(ExitCode.Success);
             });

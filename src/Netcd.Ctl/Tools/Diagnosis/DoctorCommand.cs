@@ -53,7 +53,7 @@ internal static class DoctorCommand
             owner = hasBackup ? await BackupOwner.ReadAsync(options with { Endpoints = [seeds[0].Url] }, members) : null;
         }
 
-        findings.AddRange(hasBackup ? await StatusCommand.DiagnoseAsync(call, owner) : []);
+        findings.AddRange(hasBackup ? await StatusCommand.DiagnoseAsync(call, span => owner?.Check(span) ?? []) : []);
         return DoctorReport.Print(
             call, [.. findings.Select(found => found.Level == FindingLevel.Good ? found : Explained(found))]);
 

@@ -57,6 +57,21 @@ public sealed class LostObjectTests : IDisposable
     }
 
     [Fact]
+    public async Task The_end_of_a_chain_stands_in_for_the_lost_base_of_the_next_and_a_replay_cannot_pass_it()
+    {
+        await (await StartAndWriteAsync(revisions: 1)).StopAsync(kills: false);
+        var (part, content) = Lose("parts/", ^1);
+        await (await StartAndWriteAsync(revisions: 1)).StopAsync(kills: false);
+        _world.Objects.Add(part, content);
+        Lose("parts/", ^1);
+
+        Assert.Equal([(1, 2)], AssertPromisesHold());
+        using var archive = ArchiveStore.Open(_world.Options.Archive, _world.Clock);
+        using var replay = ArchiveReplay.Open(archive, _world.ReadTimelines()[0][1], new() { Revision = 2 }, _world.PathOf(""), _ => { });
+        Assert.Throws<ArchiveException>(() => Enumerable.Range(0, 10).All(_ => replay.MoveNext(new PointInTime())));
+    }
+
+    [Fact]
     public async Task A_failed_verification_of_the_newest_base_costs_one_base_and_of_an_earlier_one_none()
     {
         _world.Options = _world.Options with { Archive = _world.Options.Archive with { IntegrityInterval = TimeSpan.FromHours(1) } };

@@ -32,6 +32,7 @@ public sealed class ArchiveReplay : IDisposable
     private ObjectReadAhead? _ahead;
     private int _position;
     private Entry? _last;
+    private string? _damageAfterEnd;
     private bool _ownsStores = true;
 
     private ArchiveReplay(ArchiveStore archive, ArchiveSpan span, BaseName name, string near, Action<long> onRead, Action<long>? onBase)
@@ -102,19 +103,16 @@ public sealed class ArchiveReplay : IDisposable
         catch (Exception failure)
         {
             replay?.Dispose();
-
-            // After a loss, only a base may still have that very revision or index.
-            if (failure is ArchiveException && pointInTime is { Time: null, IsChosen: true }
-                && span.Bases.Skip(1).SkipWhile(name => !IsAtPoint(name)).ToList() is [_, ..] later)
+            if (failure is not ArchiveException || FindOtherWay(archive, span, pointInTime) is not { } other)
             {
-                return Open(archive, span with { Bases = later }, pointInTime, near, onRead, onBase);
+                throw;
             }
 
-            throw;
+            // A caller that moves on must not mistake the end of an earlier chain for that of the span.
+            var substitute = Open(archive, other, pointInTime, near, onRead, onBase);
+            substitute._damageAfterEnd ??= other.Chain == span.Chain ? null : failure.Message;
+            return substitute;
         }
-
-        bool IsAtPoint(BaseName name) => archive.FindUsable([name], onFault: static _ => { })?.Manifest.Point is { } point
-            && (point.Revision == pointInTime.Revision || point.V2Index == pointInTime.V2Index);
     }
 
     /// <summary>Rebuilds the last point in time that can be read. The damage is null if that is the end of the span.</summary>
@@ -228,6 +226,24 @@ public sealed class ArchiveReplay : IDisposable
 
     private Version? StorageVersion => _replay.State.Cluster.View is { Features.HasStorageVersion: true } view ? view.ParsedVersion : null;
 
+    /// <summary>After a loss, a later base may have that very revision or index, or the chain before may end with the point.</summary>
+    private static ArchiveSpan? FindOtherWay(ArchiveStore archive, ArchiveSpan span, PointInTime wanted)
+    {
+        if (!wanted.IsChosen || wanted.IsBefore(span.First))
+        {
+            return null;
+        }
+
+        return wanted.Time is null && span.Bases.Skip(1).SkipWhile(name => !IsAtPoint(name)).ToList() is [_, ..] later
+            ? span with { Bases = later }
+            : span.Previous is { Last: var end } previous && !wanted.IsBefore(previous.First)
+                && (wanted.Revision <= end.Revision || wanted.V2Index <= end.V2Index || wanted.Time <= end.Time) ? previous
+            : null;
+
+        bool IsAtPoint(BaseName name) => archive.FindUsable([name], onFault: static _ => { })?.Manifest.Point is { } point
+            && (point.Revision == wanted.Revision || point.V2Index == wanted.V2Index);
+    }
+
     /// <summary>Loads the newest intact base before a point in time.</summary>
     private static ArchiveReplay OpenBase(
         ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, string near, Action<long> onRead, Action<long>? onBase)
@@ -321,7 +337,7 @@ public sealed class ArchiveReplay : IDisposable
 
             if (_head.Last.Id.Index >= _span.Last.Id.Index || Point.Id.Index >= _span.Last.Id.Index)
             {
-                return null;
+                return _damageAfterEnd is null ? null : throw new ArchiveException(_damageAfterEnd);
             }
 
             ReadNextSegment();

@@ -29,6 +29,9 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
     /// <summary>Where its segments end.</summary>
     internal ChainHead End { get; private init; } = new(Last, Segments: 0, LogBytes: 0);
 
+    /// <summary>The span before it in its timeline. Its last points may also be the first of this one.</summary>
+    internal ArchiveSpan? Previous { get; private init; }
+
     /// <summary>The clocks of its whole timeline.</summary>
     internal TimelineClocks Clocks { get; private init; } = new([], nowMs: 0);
 
@@ -86,7 +89,7 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
         }
     }
 
-    private static IEnumerable<ArchiveSpan> ReadTimeline(ArchiveStore archive, IEnumerable<BaseName> bases, List<ArchiveException> faults)
+    private static List<ArchiveSpan> ReadTimeline(ArchiveStore archive, IEnumerable<BaseName> bases, List<ArchiveException> faults)
     {
         var spans = new List<ArchiveSpan>();
         var skipped = new List<ArchiveException>(); // The faults of the chains since the last that could be read.
@@ -112,7 +115,18 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
 
         ReportSkipped();
         var clocks = new TimelineClocks([.. spans.SelectMany(static span => span.End.Clocks)], archive.NowMs);
-        return spans.Select(span => span with { First = clocks.Correct(span.First), Last = clocks.Correct(span.Last), Clocks = clocks });
+        for (var i = 0; i < spans.Count; i++)
+        {
+            spans[i] = spans[i] with
+            {
+                First = clocks.Correct(spans[i].First),
+                Last = clocks.Correct(spans[i].Last),
+                Clocks = clocks,
+                Previous = spans.ElementAtOrDefault(i - 1),
+            };
+        }
+
+        return spans;
 
         void ReportSkipped()
         {

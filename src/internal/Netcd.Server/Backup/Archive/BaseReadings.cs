@@ -32,7 +32,7 @@ public sealed class BaseReadings
         }
     }
 
-    /// <summary>Returns the kept point that has waited longest for a restore, or for any reading. Those of other keys are left out.</summary>
+    /// <summary>Returns the kept point that has waited longest for a restore, or for any reading. It must have this key.</summary>
     public BaseName? ChooseKept(IEnumerable<BaseName> kept, bool forRestore) => _archive.FindUsable(
         kept.OrderByDescending(name => All.FirstOrDefault(one => one.Base == name && (one.IsRestore || !forRestore)) is { } last
             ? AgeOf(last)

@@ -5,13 +5,13 @@ using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Archive;
 
-/// <summary><c>archive verify</c>: restores each timeline and one kept point, and records the results for the status and the writer.</summary>
-internal sealed class VerifyCommand(Invocation call, ArchiveSession session)
+/// <summary><c>archive verify</c>: restores each timeline and one kept point, and records the results in the backup.</summary>
+internal sealed class ArchiveVerifyCommand(Invocation call, ArchiveSession session)
 {
     private BaseReadings Readings => field ??= new BaseReadings(session.Store);
 
     public static Task<int> RunAsync(Invocation call) =>
-        ArchiveSession.RunAsync(call, session => Task.FromResult(new VerifyCommand(call, session).Run()));
+        ArchiveSession.RunAsync(call, session => Task.FromResult(new ArchiveVerifyCommand(call, session).Run()));
 
     private int Run()
     {
@@ -88,7 +88,7 @@ internal sealed class VerifyCommand(Invocation call, ArchiveSession session)
         }
     }
 
-    /// <summary>A good result of a chain's base is stored only to end an earlier fault. That of a kept point also passes the turn on.</summary>
+    /// <summary>A good result of a chain's base is stored only to end an earlier fault. A kept point's passes the turn on.</summary>
     private void Record(BaseName name, string? fault)
     {
         try

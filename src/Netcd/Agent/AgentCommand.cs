@@ -9,7 +9,6 @@ using Netcd.Http.Accepting;
 using Netcd.Logging;
 using Netcd.Platform;
 using Netcd.Server.Logging;
-using Netcd.Server.Metrics;
 using Netcd.Tls;
 
 namespace Netcd.Agent;

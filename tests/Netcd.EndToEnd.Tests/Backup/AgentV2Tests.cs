@@ -10,13 +10,12 @@ namespace Netcd.EndToEnd.Tests.Backup;
 public sealed class AgentV2Tests
 {
     [Theory]
-    [InlineData("--enable-v2=true", "value=x", true)]
-    [InlineData("--enable-v2=true", "dir=true", false)]
-    [InlineData("--experimental-enable-v2v3=/v2", "value=x", false)] // Those keys are in v3.
-    public async Task The_status_fails_while_etcd_has_a_key_in_its_v2_store(string flag, string content, bool fails)
+    [InlineData("value=x", true)]
+    [InlineData("dir=true", false)]
+    public async Task The_status_fails_while_etcd_has_a_key_in_its_v2_store(string content, bool fails)
     {
         await using var cluster = await ProcessCluster.StartAsync(
-            AgentSite.Etcds(TestServers.Etcd, members: 1) with { ExtraFlags = ["--enable-v2=true", flag] });
+            AgentSite.Etcds(TestServers.Etcd, members: 1) with { ExtraFlags = ["--enable-v2=true"] });
         using var http = new HttpClient();
         var key = new Uri($"{cluster.Members[0].Options.ClientUrl}/v2/keys/service/my%20demo/config?{content}");
         using var put = (await http.PutAsync(key, content: null)).EnsureSuccessStatusCode();

@@ -39,6 +39,33 @@ public sealed class EtcdConnectionTests
         Assert.StartsWith($"http://127.0.0.1:{port}: The HTTP/2 server reset the stream", failure.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(200, "2", """{"node":{"dir":true,"nodes":[{"key":"/a","value":"x"}]}}""", true)]
+    [InlineData(200, "0", """{"node":{"dir":true,"nodes":[{"key":"/a","value":"x"}]}}""", false)] // --experimental-enable-v2v3
+    [InlineData(200, "2", """{"node":{"dir":true}}""", false)]
+    [InlineData(401, "2", """{"errorCode":110}""", false)]
+    [InlineData(404, "", "404 page not found", false)]
+    [InlineData(200, "", "<html>", null)]
+    public async Task Only_a_listed_key_of_the_v2_store_counts(int status, string term, string body, bool? hasKeys)
+    {
+        var port = FreePorts.Take();
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, port));
+        await using var member = builder.Build();
+        member.Run(context =>
+        {
+            context.Response.StatusCode = status;
+            context.Response.Headers["X-Raft-Term"] = term;
+            return context.Response.WriteAsync(body);
+        });
+        await member.StartAsync();
+        using var sockets = new SocketsHttpHandler { UseProxy = false };
+        using var http = new EtcdHttp(sockets);
+
+        Assert.Equal(hasKeys, await http.HasV2KeysAsync(new Uri($"http://127.0.0.1:{port}"), CancellationToken.None));
+    }
+
     private static async Task ServeGrpcAsync(HttpContext context)
     {
         await context.Request.Body.CopyToAsync(Stream.Null);

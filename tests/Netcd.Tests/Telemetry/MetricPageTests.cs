@@ -8,7 +8,6 @@ using Netcd.Host.Ports;
 using Netcd.Hosting;
 using Netcd.Http.Accepting;
 using Netcd.Server.Logging;
-using Netcd.Server.Metrics;
 using Netcd.Server.Options;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Processes;

@@ -8,9 +8,7 @@ using Netcd.Hosting;
 using Netcd.Http.Accepting;
 using Netcd.Logging;
 using Netcd.Platform;
-using Netcd.Server.Backup.Agent;
 using Netcd.Server.Logging;
-using Netcd.Server.Metrics;
 using Netcd.Tls;
 
 namespace Netcd.Agent;

@@ -1,13 +1,13 @@
 using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
+using Netcd.Agent;
 using Netcd.Api.Metrics;
 using Netcd.Host;
 using Netcd.Host.Ports;
 using Netcd.Hosting;
 using Netcd.Http.Accepting;
 using Netcd.Server.Logging;
-using Netcd.Server.Metrics;
 using Netcd.Server.Options;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Processes;

@@ -2,13 +2,13 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using Netcd.Agent;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Persistence;
-using Netcd.Server.Backup.Agent;
 using Netcd.Wire;
 using Netcd.Wire.Buckets;
 
@@ -53,6 +53,9 @@ internal sealed class FakeEtcd
     public bool LacksAuthStatus { get; set; }
 
     public bool BreaksSnapshots { get; set; }
+
+    /// <summary>Null if its port serves only gRPC.</summary>
+    public bool? HasV2Keys { get; set; } = false;
 
     /// <summary>Whether connections outlive a restore, as those to a gRPC proxy do.</summary>
     public bool IsBehindProxy { get; set; }
@@ -205,6 +208,8 @@ internal sealed class FakeEtcd
                     ? throw new EtcdException("unknown method AuthStatus") { IsUnimplemented = true }
                     : new((long)etcd._users.Auth.Revision, etcd._users.Auth.IsEnabled),
                 cancellationToken);
+
+        public Task<bool?> HasV2KeysAsync(CancellationToken cancellationToken) => Task.FromResult(etcd.HasV2Keys);
 
         public Task<long> ReadGrantedTtlAsync(long lease, CancellationToken cancellationToken) =>
             RespondAsync(() => etcd.Leases.GetValueOrDefault(lease), cancellationToken);

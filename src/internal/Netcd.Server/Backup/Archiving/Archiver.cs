@@ -20,6 +20,7 @@ internal sealed class Archiver(
     ChainFinder finder,
     ClaimJudge judge,
     FollowerWatch watch,
+    BackupInspector inspector,
     Func<ChainWriter, ChainUpkeep> startUpkeep,
     IMemberThreads threads,
     TimeProvider time,
@@ -241,11 +242,7 @@ internal sealed class Archiver(
             Enter(search: null);
             _session = new Session(writer, startUpkeep(writer), time);
             _session.Check.Set(writer.IsOnTrial ? options.TrialTime : options.CheckInterval);
-            if (chain.Base is not null)
-            {
-                MemberLog.ArchiveContinued(logger, chain.Name.TimelineId, chain.From.Index);
-            }
-
+            AnnounceIfUploading(writer);
             return true;
         }
 
@@ -361,7 +358,13 @@ internal sealed class Archiver(
             return false;
         }
 
+        var wasOnTrial = session.Writer.IsOnTrial;
         judge.EndTrial(session.Writer);
+        if (wasOnTrial)
+        {
+            AnnounceIfUploading(session.Writer);
+        }
+
         tail.DropSaved(_status.SavedIndex);
         session.Checks++;
         if (_status.LeftBehind.Count > 0 || session.Checks == 1)
@@ -390,7 +393,17 @@ internal sealed class Archiver(
         // Last, so that a failure to read them hides no lost base.
         var verifications = await threads.CallAsync(() => Verification.Read(archive, name.Chain.TimelineId));
         _status = _status with { Verifications = verifications };
+        inspector.OnVerifications(verifications);
         return true;
+    }
+
+    /// <summary>A claim on trial uploads nothing. After a restart of all members each makes one, and only the leader's lasts.</summary>
+    private void AnnounceIfUploading(ChainWriter writer)
+    {
+        if (writer is { IsOnTrial: false, Chain: { Base: not null } chain })
+        {
+            MemberLog.ArchiveContinued(logger, chain.Name.TimelineId, chain.From.Index);
+        }
     }
 
     private async Task ReadLeftBehindAsync(OpenChain chain)
@@ -421,7 +434,7 @@ internal sealed class Archiver(
         }
 
         _isResponsible = choice.IsChosen || _session is not null || (_search is not null && _isFailing);
-        var status = _status with
+        var status = inspector.AddTo(_status, _session?.Chain) with
         {
             State = State,
             ClearBases = _session?.Upkeep.ClearBases ?? 0,

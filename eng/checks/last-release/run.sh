@@ -9,7 +9,9 @@ release=12ab754e
 
 # The old tests whose steps this release changes on purpose, each with its step under "Before you upgrade" in the changelog.
 # The list starts empty with each release.
-changed_on_purpose=()
+changed_on_purpose=(
+    docs/tutorial.md docs/backup.md docs/backup-agent.md # A reader of the past says what it covers, and the status has more lines.
+)
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0 NETCD_INPUTS_PERCENT=${NETCD_INPUTS_PERCENT:-10}
 export NETCD_PROGRAM=${NETCD_PROGRAM:-$PWD/artifacts/native/linux-x64/netcd}

@@ -124,8 +124,7 @@ internal sealed class AgentTurn : IAsyncDisposable
     private static string? Succeed(AgentContext agent, ulong cluster, string? holder)
     {
         var used = agent.Archive.ListAllBases().Where(name => name.Chain.Cluster == cluster && name.IsByAgent)
-            .Select(static name => (name.Index - BaseName.FirstAgentIndex) >> EntryBits)
-            .Append(holder is null ? 0 : NumbersOf(holder).Turn);
+            .Select(static one => (one.Index - BaseName.FirstAgentIndex) >> EntryBits).Append(holder is null ? 0 : NumbersOf(holder).Turn);
         var number = used.Max() + 1;
         var id = agent.Options.Archive.NewId();
         var own = $"{FolderOf(cluster)}{number:x8}-{id:x8}";

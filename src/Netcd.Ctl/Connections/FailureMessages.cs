@@ -2,7 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Netcd.Client;
+using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Connections;
 
@@ -21,6 +23,17 @@ internal static class FailureMessages
     /// <summary>Returns whether a retry may succeed: the members are down or have no leader.</summary>
     public static bool IsTransient(Exception problem) =>
         problem is ClusterUnavailableException or NetcdException { ErrorCode: NetcdErrorCode.RaftInternal };
+
+    /// <summary>Returns whether it is a failed request of either client, or already the error of a command.</summary>
+    public static bool IsOfCommand(Exception problem) => problem is CommandException or NetcdException or NetcdV3Exception;
+
+    /// <summary>Converts a failed request to the error of a command. The context precedes the message.</summary>
+    public static CommandException ErrorOf(Invocation call, Exception problem, string context = "") => problem switch
+    {
+        CommandException error => error,
+        NetcdV3Exception ofV3 => V3Clients.ErrorOf(ofV3, context),
+        _ => new(ExitCode.ServerError, context + Describe(call, problem)) { IsTransient = IsTransient(problem) },
+    };
 
     /// <summary>Formats the complete error message of a key command.</summary>
     public static string Describe(Invocation call, Exception problem) => problem switch

@@ -46,13 +46,6 @@ internal static class V2KeyInvocation
     public static async Task<KeyAnswer> SendAsync(Invocation call, Func<KeysClient, CancellationToken, Task<KeyAnswer>> send)
     {
         using var cluster = await V2Session.OpenAsync(call);
-        try
-        {
-            return await send(cluster.Client.Keys, cluster.TimeoutToken);
-        }
-        catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
-        {
-            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
-        }
+        return await cluster.SendAsync(send);
     }
 }

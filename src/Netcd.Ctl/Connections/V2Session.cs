@@ -1,4 +1,5 @@
 using Netcd.Client;
+using Netcd.Client.Keys;
 using Netcd.Client.Members;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
@@ -84,6 +85,20 @@ internal sealed class V2Session : IDisposable
         var input = read();
         _totalTimeout.CancelAfter(TotalTimeout(_call));
         return input;
+    }
+
+    /// <summary>Sends a request on keys within <c>--total-timeout</c>.</summary>
+    /// <exception cref="CommandException">It has failed.</exception>
+    public async Task<T> SendAsync<T>(Func<KeysClient, CancellationToken, Task<T>> send)
+    {
+        try
+        {
+            return await send(Client.Keys, TimeoutToken);
+        }
+        catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
+        {
+            throw FailureMessages.ErrorOf(_call, problem);
+        }
     }
 
     public void Dispose()

@@ -70,8 +70,7 @@ internal sealed class V3Session : IDisposable
             .Text("msg", message).Text(field, value);
         lock (call.Console.Errors)
         {
-            call.Console.Errors.WriteLine(line.ToString());
-            call.Console.Errors.Flush();
+            call.Console.Note(line.ToString());
         }
     }
 

@@ -1,4 +1,3 @@
-using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
@@ -147,13 +146,9 @@ internal sealed class CommandLineTool(
         {
             return await command.RunWithProgressAsync(call with { Flags = values, IsEtcdctlCommand = command.IsEtcdctlCommand });
         }
-        catch (NetcdV3Exception failure)
+        catch (Exception failure) when (FailureMessages.IsOfCommand(failure))
         {
-            throw call.PasswordHint.Explain(V3Clients.ErrorOf(failure));
-        }
-        catch (CommandException failure)
-        {
-            throw call.PasswordHint.Explain(failure);
+            throw call.PasswordHint.Explain(FailureMessages.ErrorOf(call, failure));
         }
     }
 

@@ -97,6 +97,13 @@ internal sealed class Terminal : IDisposable
         }
     }
 
+    /// <summary>Writes a line to standard error at once, since the command may run for long after it.</summary>
+    public void Note(string line)
+    {
+        Errors.WriteLine(line);
+        Errors.Flush();
+    }
+
     /// <summary>Reads a line from standard input, and nothing beyond it.</summary>
     public string ReadInputLine()
     {

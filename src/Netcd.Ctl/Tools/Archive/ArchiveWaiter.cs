@@ -25,8 +25,7 @@ internal sealed class ArchiveWaiter(Terminal console, TimeProvider clock)
             if (_notedAt is not { } at || clock.GetElapsedTime(at) >= NoteInterval)
             {
                 _notedAt = clock.GetTimestamp();
-                console.Errors.WriteLine(reason);
-                console.Errors.Flush();
+                console.Note(reason);
             }
         }
 

@@ -66,9 +66,6 @@ internal static class DeleteCommand
             throw CommandException.Usage($"this would delete {what}. If that is meant, add --yes");
         }
 
-        if (!console.Confirm($"This will delete {what}."))
-        {
-            throw new CommandException(ExitCode.BadArguments, "Nothing was changed.");
-        }
+        console.Confirm($"This will delete {what}.");
     }
 }

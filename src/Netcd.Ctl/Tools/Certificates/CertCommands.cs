@@ -67,23 +67,21 @@ internal static class CertCommands
         ],
     };
 
-    public static CommandException Error(string reason) => new(ExitCode.BadArguments, $"Error:  {reason}.");
-
     /// <summary>Returns the time at which the lifetime in a flag ends.</summary>
     public static DateTimeOffset EndOf(Invocation call, string flag)
     {
         var days = call.Flags.Number(flag);
         return days is >= 1 and <= DaysMax
             ? call.Clock.GetUtcNow().AddDays(days)
-            : throw Error($"--{flag} is {days}; it must be from 1 to {DaysMax}");
+            : throw CommandException.Usage($"--{flag} is {days}; it must be from 1 to {DaysMax}");
     }
 
     private static Task<int> Run(Invocation call, Action<Invocation, CertDirectory> run)
     {
-        var path = call.Flags.Text("dir") is { Length: > 0 } given ? given : throw Error("--dir is empty");
+        var path = call.Flags.Text("dir") is { Length: > 0 } given ? given : throw CommandException.Usage("--dir is empty");
         if (path.StartsWith('~'))
         {
-            throw Error($"--dir {path} begins with ~, which only a shell would replace; give the full path");
+            throw CommandException.Usage($"--dir {path} begins with ~, which only a shell would replace; give the full path");
         }
 
         try
@@ -94,7 +92,7 @@ internal static class CertCommands
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            throw Error($"--dir {path}: {failure.Message.TrimEnd('.')}");
+            throw CommandException.Usage($"--dir {path}: {failure.Message.TrimEnd('.')}");
         }
     }
 }

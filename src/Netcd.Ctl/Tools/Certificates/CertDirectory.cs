@@ -27,7 +27,7 @@ internal sealed class CertDirectory(string path) : IDisposable
     {
         var folder = Path.Combine(parent, FolderName.Of(name));
         return FoldersIn(parent).FirstOrDefault(other => other.Equals(folder, StringComparison.OrdinalIgnoreCase)) is { } existing
-            ? throw CertCommands.Error($"{existing} exists. Renew it with \"cert renew\", or delete it first to get new keys")
+            ? throw CommandException.Usage($"{existing} exists. Renew it with \"cert renew\", or delete it first to get new keys")
             : folder;
     }
 
@@ -38,7 +38,7 @@ internal sealed class CertDirectory(string path) : IDisposable
         Lock();
         if (Array.Find([Cas, Members, Clients], Path.Exists) is { } existing)
         {
-            throw CertCommands.Error(
+            throw CommandException.Usage(
                 $"{existing} exists, and nothing was changed. Use \"cert add-member\" or \"cert renew\", or another --dir for new CAs");
         }
     }
@@ -48,7 +48,7 @@ internal sealed class CertDirectory(string path) : IDisposable
     {
         if (!Directory.Exists(Cas))
         {
-            throw CertCommands.Error($"there are no CAs in {Cas}. Give the directory of \"cert init\" with --dir");
+            throw CommandException.Usage($"there are no CAs in {Cas}. Give the directory of \"cert init\" with --dir");
         }
 
         Lock();
@@ -103,7 +103,7 @@ internal sealed class CertDirectory(string path) : IDisposable
     public void Dispose() => _lock?.Dispose();
 
     private void Lock() =>
-        _lock = SystemFiles.Current.TryLockDirectory(path) ?? throw CertCommands.Error($"another command is working in {path}");
+        _lock = SystemFiles.Current.TryLockDirectory(path) ?? throw CommandException.Usage($"another command is working in {path}");
 
     private static void Write(CertFolder folder, Func<string, OutputFile> open)
     {

@@ -1,4 +1,5 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Certificates;
 
@@ -19,18 +20,18 @@ internal sealed class ClusterPlan
         _peerUrls = new MemberValues(Flag, [call.Flags.Text(Flag).Replace(Assignment, "", StringComparison.Ordinal)]);
         if (_peerUrls.All.Count == 0 || _peerUrls.All.Any(url => url.Member.Length == 0))
         {
-            throw CertCommands.Error($"--{Flag} must give each member as name=URL, such as n1=https://10.0.0.1:2380");
+            throw CommandException.Usage($"--{Flag} must give each member as name=URL, such as n1=https://10.0.0.1:2380");
         }
 
         Names = [.. _peerUrls.All.Select(url => url.Member).Distinct()];
         if (Names.GroupBy(FolderName.Of, StringComparer.OrdinalIgnoreCase).FirstOrDefault(same => same.Count() > 1) is { } twins)
         {
-            throw CertCommands.Error($"--{Flag}: {string.Join(" and ", twins)} differ only in case, and so would their folders");
+            throw CommandException.Usage($"--{Flag}: {string.Join(" and ", twins)} differ only in case, and so would their folders");
         }
 
         if (FindDuplicate(AllPeerUrls) is { } duplicate)
         {
-            throw CertCommands.Error($"--{Flag}: {duplicate} is there twice");
+            throw CommandException.Usage($"--{Flag}: {duplicate} is there twice");
         }
     }
 
@@ -85,7 +86,7 @@ internal sealed class ClusterPlan
         // Members on different machines may each have a client URL on localhost.
         var shared = members.SelectMany(member => member.ClientUrls).Where(url => isLocal || !url.Host.IsLoopback).ToArray();
         return (FindDuplicate([.. AllPeerUrls, .. shared]) ?? Array.Find(shared, url => url.Port == 0)) is { } taken
-            ? throw CertCommands.Error(
+            ? throw CommandException.Usage(
                 $"the client URL {taken} is not free. Give each member its own, as in "
                     + $"--client-urls {names[0]}=https://{taken.HostText}:12379")
             : members;
@@ -100,6 +101,7 @@ internal sealed class ClusterPlan
         var path = _call.Flags.Text(flag) is { Length: > 0 } given ? given : fallback;
         return path is ['/', ..] or ['\\', '\\', ..] or [_, ':', '\\' or '/', ..] && FolderName.IsPrintable(path)
             ? path
-            : throw CertCommands.Error($"--{flag}: {GoStrings.Quote(path)} must be an absolute, printable path on the member's machine");
+            : throw CommandException.Usage(
+                $"--{flag}: {GoStrings.Quote(path)} must be an absolute, printable path on the member's machine");
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Certificates;
 
@@ -14,7 +15,7 @@ internal static class FolderName
     {
         if (name.Length == 0 || name.Trim() != name || !IsPrintable(name))
         {
-            throw CertCommands.Error($"{GoStrings.Quote(name)} is no name: it must be printable UTF-8, without blanks at its ends");
+            throw CommandException.Usage($"{GoStrings.Quote(name)} is no name: it must be printable UTF-8, without blanks at its ends");
         }
 
         var bytes = Encoding.UTF8.GetBytes(name);
@@ -27,7 +28,7 @@ internal static class FolderName
             folder.Append(isSafe && (index > 0 || !IsWindowsDevice(name)) ? $"{letter}" : $"%{unit:X2}");
         }
 
-        return folder.Length <= LengthMax ? folder.ToString() : throw CertCommands.Error($"the name {name} is too long for a folder");
+        return folder.Length <= LengthMax ? folder.ToString() : throw CommandException.Usage($"the name {name} is too long for a folder");
     }
 
     public static string NameOf(string folder) => Uri.UnescapeDataString(folder);

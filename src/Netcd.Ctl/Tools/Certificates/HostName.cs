@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Certificates;
 
@@ -38,8 +39,9 @@ internal sealed record HostName(string Text)
         var parsed = isAddress ? ParseAddress(host) : ParseName(host);
         return parsed switch
         {
-            null => throw CertCommands.Error($"--{flag}: {text} has no valid host name or IP address"),
-            "0.0.0.0" or "::" => throw CertCommands.Error($"--{flag}: nobody can connect to {text}; give the machine's name or address"),
+            null => throw CommandException.Usage($"--{flag}: {text} has no valid host name or IP address"),
+            "0.0.0.0" or "::" => throw CommandException.Usage(
+                $"--{flag}: nobody can connect to {text}; give the machine's name or address"),
             _ => new HostName(parsed),
         };
     }

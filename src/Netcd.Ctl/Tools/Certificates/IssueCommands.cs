@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Certificates;
 
@@ -45,7 +46,7 @@ internal static class IssueCommands
         var cluster = new ClusterPlan(call);
         if (!cluster.Names.Contains(name) || cluster.Names.Count < 2)
         {
-            throw CertCommands.Error($"--initial-cluster must list {name} and all members of the cluster that it joins");
+            throw CommandException.Usage($"--initial-cluster must list {name} and all members of the cluster that it joins");
         }
 
         var member = cluster.Plan([name], directory)[0];

@@ -1,4 +1,5 @@
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Certificates;
 
@@ -20,7 +21,7 @@ internal sealed class MemberValues(string flag, IEnumerable<string> texts)
         var unknown = values.All.Select(value => value.Member).FirstOrDefault(member => member.Length > 0 && !members.Contains(member));
         return unknown is null
             ? values
-            : throw CertCommands.Error($"--{flag} names {unknown}, but this command makes no certificate for such a member");
+            : throw CommandException.Usage($"--{flag} names {unknown}, but this command makes no certificate for such a member");
     }
 
     public IReadOnlyList<HostName> HostsOf(string member) => [.. ValuesOf(member).Select(value => HostName.Parse(flag, value))];

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Ctl.Output;
 using Netcd.SharedSource.Clients;
 using Netcd.SharedSource.X509;
 
@@ -17,7 +18,7 @@ internal static class PemFiles
         }
         catch (CryptographicException)
         {
-            throw CertCommands.Error($"{path} has no valid certificate in PEM or DER form. Restore it from a copy");
+            throw CommandException.Usage($"{path} has no valid certificate in PEM or DER form. Restore it from a copy");
         }
     }
 
@@ -29,12 +30,12 @@ internal static class PemFiles
     {
         var key = Read(keyPath);
         return certificates.Select(certificate => PrivateKeys.TryAttach(certificate, key.Blocks)).LastOrDefault(pair => pair is not null)
-            ?? throw CertCommands.Error($"{keyPath} is not the key of {path}, or it is encrypted or damaged. Restore both from a copy");
+            ?? throw CommandException.Usage($"{keyPath} is not the key of {path}, or it is encrypted or damaged. Restore both from a copy");
     }
 
     public static string Format(IEnumerable<X509Certificate2> certificates) =>
         string.Concat(certificates.Select(certificate => $"{certificate.ExportCertificatePem()}\n"));
 
     private static PemFile Read(string path) =>
-        File.Exists(path) ? PemFile.Open(path) : throw CertCommands.Error($"{path} is missing. Restore it from a copy");
+        File.Exists(path) ? PemFile.Open(path) : throw CommandException.Usage($"{path} is missing. Restore it from a copy");
 }

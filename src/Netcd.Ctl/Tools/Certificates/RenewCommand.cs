@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Ctl.CommandLine;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Certificates;
 
@@ -20,19 +21,20 @@ internal sealed class RenewCommand(Invocation call, CertDirectory directory)
         var clients = Select(directory.Clients);
         if (call.Arguments.Except(members.Concat(clients).Select(NameOf)).FirstOrDefault() is { } unknown)
         {
-            throw CertCommands.Error($"{unknown} has no folder in {directory.Members} or {directory.Clients}");
+            throw CommandException.Usage($"{unknown} has no folder in {directory.Members} or {directory.Clients}");
         }
 
         if (members.Length + clients.Length == 0)
         {
-            throw CertCommands.Error($"{directory.Members} and {directory.Clients} have no folders. Copy them back there to renew them");
+            throw CommandException.Usage(
+                $"{directory.Members} and {directory.Clients} have no folders. Copy them back there to renew them");
         }
 
         var hosts = MemberValues.Of(call, "hosts", [.. members.Select(NameOf)]);
         var peerHosts = MemberValues.Of(call, "peer-hosts", [.. members.Select(NameOf)]);
         if (members.Length == 0 && hosts.All.Count + peerHosts.All.Count > 0)
         {
-            throw CertCommands.Error("only the certificates of members have --hosts and --peer-hosts");
+            throw CommandException.Usage("only the certificates of members have --hosts and --peer-hosts");
         }
 
         CertFolder[] folders = [.. members.Select(path => RenewMember(path, hosts, peerHosts)), .. clients.Select(RenewClient)];
@@ -88,7 +90,7 @@ internal sealed class RenewCommand(Invocation call, CertDirectory directory)
         ca.RequireTrustIn(trustFile);
         if (!ca.Trusted.Any(issuer => issuer.Subject == old.Issuer))
         {
-            throw CertCommands.Error(
+            throw CommandException.Usage(
                 $"{Path.Combine(directory.Cas, kind.Issuer.File)} lacks the CA of {path} ({old.Issuer}), so nothing was changed. "
                     + "To rotate a CA, first renew with both certificates and the new key");
         }

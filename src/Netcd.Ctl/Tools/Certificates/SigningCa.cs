@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Certificates;
 
@@ -45,17 +46,17 @@ internal sealed class SigningCa(X509Certificate2 signer, X509Certificate2Collect
         var ca = new SigningCa(signer, PemFiles.ReadCertificates(path), now);
         if (signer.Extensions.OfType<X509BasicConstraintsExtension>().FirstOrDefault() is not { CertificateAuthority: true })
         {
-            throw CertCommands.Error($"{path} is not the certificate of a CA");
+            throw CommandException.Usage($"{path} is not the certificate of a CA");
         }
 
         if (ca.End <= now)
         {
-            throw CertCommands.Error(
+            throw CommandException.Usage(
                 $"the CA {path} expired on {ca.End:yyyy-MM-dd}. Create all files again with \"cert init\" and another --dir");
         }
 
         return signer.NotBefore.ToUniversalTime() > now
-            ? throw CertCommands.Error(
+            ? throw CommandException.Usage(
                 $"the CA {path} is not valid before {signer.NotBefore.ToUniversalTime():u}. Check this machine's clock")
             : ca;
     }
@@ -65,7 +66,7 @@ internal sealed class SigningCa(X509Certificate2 signer, X509Certificate2Collect
     {
         if (!PemFiles.ReadCertificates(file).Any(other => other.RawDataMemory.Span.SequenceEqual(signer.RawDataMemory.Span)))
         {
-            throw CertCommands.Error(
+            throw CommandException.Usage(
                 $"{file} does not have the CA that would sign ({signer.Subject}), so nothing was changed. Put the right CA back. "
                     + "To rotate a CA, first renew with both certificates and the old key");
         }
@@ -91,7 +92,7 @@ internal sealed class SigningCa(X509Certificate2 signer, X509Certificate2Collect
         using var rsa = signer.GetRSAPrivateKey();
         var generator = ecdsa is not null ? X509SignatureGenerator.CreateForECDsa(ecdsa)
             : rsa is not null ? X509SignatureGenerator.CreateForRSA(rsa, RSASignaturePadding.Pkcs1)
-            : throw CertCommands.Error($"the key of the CA {signer.Subject} is neither ECDSA nor RSA");
+            : throw CommandException.Usage($"the key of the CA {signer.Subject} is neither ECDSA nor RSA");
         return request.Create(
             signer.SubjectName, generator, now - ClockSkewMax, end < End ? end : End, RandomNumberGenerator.GetBytes(SerialBytes));
     }

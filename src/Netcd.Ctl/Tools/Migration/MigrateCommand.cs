@@ -63,7 +63,7 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
         }
         catch (NetcdException problem)
         {
-            throw new CommandException(ExitCode.ServerError, $"Reading v2 failed.\n{FailureMessages.Describe(call, problem)}");
+            throw FailureMessages.ErrorOf(call, problem, "Reading v2 failed.\n");
         }
         catch (NetcdV3Exception problem)
         {

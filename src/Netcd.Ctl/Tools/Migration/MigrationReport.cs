@@ -9,11 +9,7 @@ internal sealed class MigrationReport(Invocation call, MigrationPlan plan)
 {
     private readonly HashSet<string> _omitted = new(StringComparer.Ordinal);
 
-    public void Say(string line)
-    {
-        call.Console.Errors.WriteLine(line);
-        call.Console.Errors.Flush();
-    }
+    public void Say(string line) => call.Console.Note(line);
 
     /// <summary>Names something that is not carried over, once.</summary>
     public void Omit(string what, string reason)

@@ -2,6 +2,7 @@ using System.Net;
 using Netcd.Client;
 using Netcd.Client.Keys;
 using Netcd.Client.Watching;
+using Netcd.Ctl.Connections;
 using Netcd.Ctl.Tools.Subtrees;
 
 namespace Netcd.Ctl.Tools.Migration;
@@ -146,18 +147,8 @@ internal sealed class MigrationSource(NetcdClient client, MigrationPlan plan, Fu
     }
 
     /// <summary>Reads a node linearizably. It is null if the path does not exist.</summary>
-    public async Task<(KeyNode? Node, ulong Index)> GetAsync(string path, bool recursive, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var response = await client.Keys.GetAsync(path, new ReadOptions { Recursive = recursive, Quorum = true }, cancellationToken);
-            return (response.Node, response.StoreIndex);
-        }
-        catch (NetcdException missing) when (missing.ErrorCode is NetcdErrorCode.KeyNotFound or NetcdErrorCode.NotADirectory)
-        {
-            return (null, missing.Index);
-        }
-    }
+    public Task<(KeyNode? Node, ulong Index)> GetAsync(string path, bool recursive, CancellationToken cancellationToken) =>
+        client.Keys.FindAsync(path, new ReadOptions { Recursive = recursive, Quorum = true }, mayBeBelowKey: true, cancellationToken);
 
     private TimeSpan? ExpiryOf(string path) =>
         V2Paths.ParentsOf(path).Prepend(path).Min(owner => _expiries.TryGetValue(owner, out var expiry) ? expiry : (TimeSpan?)null);

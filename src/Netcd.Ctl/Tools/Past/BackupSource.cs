@@ -138,9 +138,36 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
         return Task.CompletedTask;
     }
 
-    public override IAsyncEnumerable<PastPoint> ReadPeriodsAsync(
-        KeySelection keys, Action<PastChange> visit, Func<DateTimeOffset, DateTimeOffset> neededSince) =>
-        ReadPeriods(keys, visit, neededSince).ToAsyncEnumerable();
+    public override async IAsyncEnumerable<PastPoint> ReadPeriodsAsync(
+        KeySelection keys, Action<PastChange> visit, Func<DateTimeOffset, DateTimeOffset> neededSince)
+    {
+        foreach (var span in Coverage.Spans.Reverse())
+        {
+            var until = new PointInTime();
+            var end = span.Last.Time;
+            for (var position = span.Bases.Count - 1; position >= 0; position--)
+            {
+                // The writes before this base are needed too. Their replay leads to the same state, so it need not be loaded.
+                var isPassed = position > 0 && span.Bases[position].TakenMs > neededSince(end).ToUnixTimeMilliseconds();
+                if (isPassed || !TryOpenBase(span, position))
+                {
+                    continue;
+                }
+
+                var start = Point;
+                _periodStarts.Add(start.Revision);
+                foreach (var change in ReadChanges(keys, until))
+                {
+                    visit(change);
+                }
+
+                Point = PastPoint.Of(State.Point);
+                until = new PointInTime { Revision = start.Revision };
+                end = start.Time ?? end;
+                yield return start;
+            }
+        }
+    }
 
     /// <summary>Keys come and go within a period, so no point in time can decide the API. Unless one is asked for, it lists both.</summary>
     public override Task<IReadOnlyList<string>> ListChangesAsync(PastRequest request, KeySelection keys, Action<PastChange> visit)
@@ -169,11 +196,7 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
         }
     }
 
-    public override void Dispose()
-    {
-        _state?.Dispose();
-        base.Dispose();
-    }
+    public override void Dispose() => _state?.Dispose();
 
     private static KeyRange RangeOf(V3KeyRange range) => new(range.Key.Memory, range.End.Memory);
 
@@ -214,10 +237,9 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
         if (!_hasNoted)
         {
             _hasNoted = true;
-            call.Console.Errors.WriteLine($"Note: this reads the {(api is null ? "v2 and v3" : $"v{(int)api}")} keys of {Coverage}."
+            call.Console.Note($"Note: this reads the {(api is null ? "v2 and v3" : $"v{(int)api}")} keys of {Coverage}."
                 + (_ownTimeline is { } own && own != Coverage.TimelineId ? $" The cluster writes history {own}." : "")
                 + (IsCurrent && session.Timelines.Count > 1 ? " For another timeline, give --history." : ""));
-            call.Console.Errors.Flush();
         }
     }
 
@@ -237,37 +259,6 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
         NoteCoverage(EtcdApi.V3);
         return State.ReadChanges(RangeOf(keys.Range), v2Key: null, Point.Revision, until).Select(one => ChangeOf(one, keys))
             .OfType<PastChange>();
-    }
-
-    private IEnumerable<PastPoint> ReadPeriods(
-        KeySelection keys, Action<PastChange> visit, Func<DateTimeOffset, DateTimeOffset> neededSince)
-    {
-        foreach (var span in Coverage.Spans.Reverse())
-        {
-            var until = new PointInTime();
-            var end = span.Last.Time;
-            for (var position = span.Bases.Count - 1; position >= 0; position--)
-            {
-                // The writes before this base are needed too. Their replay leads to the same state, so it need not be loaded.
-                var isPassed = position > 0 && span.Bases[position].TakenMs > neededSince(end).ToUnixTimeMilliseconds();
-                if (isPassed || !TryOpenBase(span, position))
-                {
-                    continue;
-                }
-
-                var start = Point;
-                _periodStarts.Add(start.Revision);
-                foreach (var change in ReadChanges(keys, until))
-                {
-                    visit(change);
-                }
-
-                Point = PastPoint.Of(State.Point);
-                until = new PointInTime { Revision = start.Revision };
-                end = start.Time ?? end;
-                yield return start;
-            }
-        }
     }
 
     /// <summary>Whether the replay stands at the start of the period that has a point, so that no base need be loaded again.</summary>

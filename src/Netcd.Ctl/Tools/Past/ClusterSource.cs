@@ -105,11 +105,7 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
             : WatchAsync(keys, visit, withPrevious: way == OldRevisionsWay.Watch));
     }
 
-    public override void Dispose()
-    {
-        _snapshot.Dispose();
-        base.Dispose();
-    }
+    public override void Dispose() => _snapshot.Dispose();
 
     private async Task ReadSnapshotAsync(KeySelection keys, Func<PastChange, bool> visit)
     {
@@ -139,6 +135,7 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
     private async Task WatchAsync(KeySelection keys, Func<PastChange, bool> visit, bool withPrevious)
     {
         var all = V3KeyRange.All;
+        var newest = Point.Revision;
         using var step = console.Progress.Begin("reading the changes", ProgressUnit.Revisions, LastRevision - Point.Revision);
         try
         {
@@ -154,15 +151,13 @@ internal sealed class ClusterSource(NetcdV3Client client, ByteString readable, T
                     }
                 }
 
-                if (response.Events is [.., var last] && last.Kv.ModRevision >= LastRevision)
+                newest = response.Events is [.., var last] ? last.Kv.ModRevision : newest;
+                if (newest >= LastRevision)
                 {
                     return;
                 }
 
-                if (response.Events is [.., var newest])
-                {
-                    step.Set(newest.Kv.ModRevision - Point.Revision, LastRevision - Point.Revision);
-                }
+                step.Set(newest - Point.Revision, LastRevision - Point.Revision);
             }
         }
         catch (WatchCanceledException canceled)

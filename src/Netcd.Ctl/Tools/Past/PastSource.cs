@@ -131,9 +131,7 @@ internal abstract class PastSource : IDisposable
         return [];
     }
 
-    public virtual void Dispose()
-    {
-    }
+    public abstract void Dispose();
 
     private async Task ListAllAsync(KeySelection keys, Action<PastChange> visit)
     {

@@ -108,23 +108,11 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
         return KeyDifference.Between(changed.Count == 0 ? [] : Read(KeySelection.Of(changed), start, int.MaxValue), after.Values);
     }
 
+    /// <summary>One pass finds all of them.</summary>
     public override Task<ByteString?> FindFirstAsync(IReadOnlyList<ByteString> keys)
     {
-        var found = keys is [] ? [] : Replay(new KeySelection(V3KeyRange.All, IsSought), after: 0, Point.Revision, static _ => { });
+        var found = keys is [] ? [] : Replay(KeySelection.Of(keys), after: 0, Point.Revision, static _ => { });
         return Task.FromResult(keys.FirstOrDefault(found.ContainsKey));
-
-        bool IsSought(ReadOnlySpan<byte> stored)
-        {
-            for (var position = 0; position < keys.Count; position++)
-            {
-                if (stored.SequenceEqual(keys[position].Span))
-                {
-                    return true;
-                }
-            }
-
-            return false;
-        }
     }
 
     /// <summary>The file has only the leases of its last revision.</summary>
@@ -137,11 +125,7 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
         return Task.CompletedTask;
     }
 
-    public override void Dispose()
-    {
-        _file.Dispose();
-        base.Dispose();
-    }
+    public override void Dispose() => _file.Dispose();
 
     private KeyValue ReadValue(KeyValue name)
     {
@@ -154,12 +138,8 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
     }
 
     /// <summary>Leaves out the values that are larger than a limit.</summary>
-    private List<KeyValue> Read(KeySelection keys, long revision, int valueBytesMax)
-    {
-        var pairs = Replay(keys, after: 0, revision, static _ => { }, valueBytesMax).Values.ToList();
-        pairs.Sort(static (left, right) => left.Key.Span.SequenceCompareTo(right.Key.Span));
-        return pairs;
-    }
+    private List<KeyValue> Read(KeySelection keys, long revision, int valueBytesMax) =>
+        [.. Replay(keys, after: 0, revision, static _ => { }, valueBytesMax).Values.OrderBy(static one => one.Key, KeySelection.KeyOrder)];
 
     /// <summary>Visits the changes between two revisions, and returns those of their keys that exist at the end.</summary>
     private Dictionary<ByteString, KeyValue> Replay(

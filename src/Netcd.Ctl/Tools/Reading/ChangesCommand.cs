@@ -41,7 +41,7 @@ internal static class ChangesCommand
         using var cluster = request.NamesCopy ? null : V3Clients.Open(call);
         return await request.UseSourceAsync(cluster, prefix, async source =>
         {
-            await source.OpenAsync(Note);
+            await source.OpenAsync(call.Console.Note);
             var keys = await PastKeys.OfAsync(call, V3KeyRange.Prefix(prefix), async registry =>
             {
                 await source.MoveToAsync(new PointInTime(), cluster: null);
@@ -56,17 +56,11 @@ internal static class ChangesCommand
             });
             foreach (var line in isEmpty ? [$"No such {(request.Api is { } api ? $"v{(int)api} " : "")}key has changed."] : lacks)
             {
-                Note(line);
+                call.Console.Note(line);
             }
 
             return ExitCode.Success;
         });
-
-        void Note(string text)
-        {
-            call.Console.Errors.WriteLine(text);
-            call.Console.Errors.Flush();
-        }
     }
 
     private static void Print(Invocation call, PastChange change, ObjectChange? ofObject)

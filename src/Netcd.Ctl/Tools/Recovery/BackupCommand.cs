@@ -131,8 +131,7 @@ internal static class BackupCommand
                     $"timed out waiting to acquire lock on {DisplayPath(path)}. Stop that etcd, or use \"etcdctl snapshot save\".");
             }
 
-            console.Errors.WriteLine(LogLine($"waiting to acquire lock on {DisplayPath(path)}"));
-            console.Errors.Flush();
+            console.Note(LogLine($"waiting to acquire lock on {DisplayPath(path)}"));
         });
 
     /// <summary>Counts the v3 data in a <c>db</c>. Returns null if there is no such file, or it has none.</summary>

@@ -42,12 +42,6 @@ internal static class OfflineDefrag
         }
 
         Task<T> LockAsync<T>(Func<T?> tryLock)
-            where T : class, IDisposable => FileLockWaiter.AcquireAsync(tryLock, () => Warn(console, waiting), lockTimeout);
-    }
-
-    private static void Warn(Terminal console, string line)
-    {
-        console.Errors.WriteLine(line);
-        console.Errors.Flush();
+            where T : class, IDisposable => FileLockWaiter.AcquireAsync(tryLock, () => console.Note(waiting), lockTimeout);
     }
 }

@@ -23,8 +23,8 @@ internal static class RecoverCommand
         {
             var copy = own is not null && call.Arguments.Count == 0
                 ? await ExamineAsync(call, own)
-                : throw Error("--report needs only --data-dir");
-            call.Console.Output.WriteLine(copy?.ToReport() ?? throw Error("leave this member out"));
+                : throw CommandException.Usage("--report needs only --data-dir");
+            call.Console.Output.WriteLine(copy?.ToReport() ?? throw CommandException.Usage("leave this member out"));
             return ExitCode.Success;
         }
 
@@ -41,18 +41,20 @@ internal static class RecoverCommand
         if (all.Count == 0)
         {
             backup.Unread.ToList().ForEach(unread => call.Console.Errors.WriteLine($"Could not read {unread}."));
-            throw Error("no usable copy. Name the data directory or the report of each member, and --backup-url if there is one");
+            throw CommandException.Usage(
+                "no usable copy. Name the data directory or the report of each member, and --backup-url if there is one");
         }
 
         var wanted = SourceDirectory.Optional(call, "from") is not { } name ? null
             : all.Find(copy => copy.Name == name || copy.Member == name || (copy.IsBackup && copy.Timelines[0] == name))
-                ?? throw Error($"--from must be one of {string.Join(", ", all.Select(static copy => copy.Name))}");
+                ?? throw CommandException.Usage($"--from must be one of {string.Join(", ", all.Select(static copy => copy.Name))}");
         var gone = call.Flags.Text("without").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         var plan = RecoveryPlan.Of(copies, backup, wanted, gone);
         var names = plan.Members.Select(static member => member.Name).ToList();
         if (!plan.NeedsChoice && gone.Length > 0 && (gone.Except(names).Any() || plan.NewMembers is []))
         {
-            throw Error($"--without takes names of members ({string.Join(", ", names.DefaultIfEmpty("none"))}), and one must stay");
+            throw CommandException.Usage(
+                $"--without takes names of members ({string.Join(", ", names.DefaultIfEmpty("none"))}), and one must stay");
         }
 
         Print(call, plan);
@@ -76,12 +78,12 @@ internal static class RecoverCommand
                 return ExamineSnapshot(call, path);
             }
 
-            var copy = SurvivingCopy.Parse(report) ?? throw Error($"{path} is no output of \"netcdctl recover --report\"");
+            var copy = SurvivingCopy.Parse(report) ?? throw CommandException.Usage($"{path} is no output of \"netcdctl recover --report\"");
             return copy.Member == "" ? copy with { Name = path } : copy; // Each machine may have the same directory.
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw Error($"{path} is neither a data directory nor a readable report");
+            throw CommandException.Usage($"{path} is neither a data directory nor a readable report");
         }
     }
 
@@ -143,7 +145,7 @@ internal static class RecoverCommand
         var named = copies.FindAll(static copy => copy is { LoneBackend: null, IsStandalone: false });
         if (named.GroupBy(static copy => (copy.Cluster, copy.Member)).FirstOrDefault(static same => same.Count() > 1) is { } twice)
         {
-            throw Error($"member {twice.First().Name} is given twice. Leave out one copy");
+            throw CommandException.Usage($"member {twice.First().Name} is given twice. Leave out one copy");
         }
     }
 
@@ -250,6 +252,4 @@ internal static class RecoverCommand
             });
         }
     }
-
-    private static CommandException Error(string reason) => new(ExitCode.BadArguments, $"Error:  {reason}.");
 }

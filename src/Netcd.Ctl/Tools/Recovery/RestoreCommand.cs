@@ -193,8 +193,7 @@ internal static class RestoreCommand
             ? throw Error("--snapshot has only v3 keys, and cannot be combined with --data-dir or --without-v3")
             : SavedSnapshot.Open(saved, SourceDirectory.FilesFor(call.Console));
 
-    private static CommandException Error(string reason) =>
-        new(ExitCode.BadArguments, $"Error:  {reason}. Nothing was changed.");
+    private static CommandException Error(string reason) => CommandException.Usage($"{reason}. Nothing was changed");
 
     private static void PrintNextSteps(Invocation call, IReadOnlyList<RestoredMember> members, DataDirectoryOptions[] targets)
     {

@@ -1,5 +1,4 @@
 using Netcd.Client;
-using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
@@ -58,7 +57,7 @@ internal sealed class CopyCommand(Invocation call, IMirror mirror)
     private List<SubtreeChange> ListForeign(MirrorDiff diff)
     {
         SubtreeChange[] deletions = call.Flags.Switch("delete") ? [] : [.. diff.Changes.Where(static change => change.After is null)];
-        var parents = deletions.SelectMany(static change => SubtreeChange.ParentsOf(change.Path)).ToHashSet(StringComparer.Ordinal);
+        var parents = deletions.SelectMany(static change => V2Paths.ParentsOf(change.Path)).ToHashSet(StringComparer.Ordinal);
         return [.. deletions.Where(change => !_copied.Contains(change.Path) && (change.IsValueDeletion || !parents.Contains(change.Path)))];
     }
 
@@ -84,11 +83,12 @@ internal sealed class CopyCommand(Invocation call, IMirror mirror)
             {
                 // The resync restores what has expired.
             }
-            catch (CommandException problem) when (problem.IsTransient)
+            catch (Exception failure)
+                when (FailureMessages.IsOfCommand(failure) && FailureMessages.ErrorOf(call, failure) is { IsTransient: true } problem)
             {
                 if (!hasReported)
                 {
-                    Say($"{problem.Message.TrimEnd()}\nThe copy waits and resumes automatically.");
+                    call.Console.Note($"{problem.Message.TrimEnd()}\nThe copy waits and resumes automatically.");
                     hasReported = true;
                 }
 
@@ -99,34 +99,23 @@ internal sealed class CopyCommand(Invocation call, IMirror mirror)
 
     private async Task ApplyEventsAsync(CancellationToken stop)
     {
-        try
+        await foreach (var changes in mirror.WatchAsync(stop))
         {
-            await foreach (var changes in mirror.WatchAsync(stop))
-            {
-                _copied.UnionWith(changes.Select(static change => change.Path));
-                await mirror.ApplyAsync(changes);
-                _copied.ExceptWith(changes.Where(static change => change.After is null).Select(static change => change.Path));
-            }
-        }
-        catch (NetcdV3Exception problem)
-        {
-            throw V3Clients.ErrorOf(problem);
-        }
-        catch (NetcdException problem)
-        {
-            throw Subtree.ErrorOf(call, problem);
+            _copied.UnionWith(changes.Select(static change => change.Path));
+            await mirror.ApplyAsync(changes);
+            _copied.ExceptWith(changes.Where(static change => change.After is null).Select(static change => change.Path));
         }
     }
 
     private async Task ResyncAsync(MirrorDiff diff)
     {
         var foreign = ListForeign(diff).ToHashSet();
-        var kept = foreign.SelectMany(static change => SubtreeChange.ParentsOf(change.Path).Append("")).ToHashSet(StringComparer.Ordinal);
+        var kept = foreign.SelectMany(static change => V2Paths.ParentsOf(change.Path).Append("")).ToHashSet(StringComparer.Ordinal);
         SubtreeChange[] changes = [.. diff.Changes.Where(change => !foreign.Contains(change) && !RemovesKept(change))];
         _copied.UnionWith(diff.Paths);
         await mirror.ApplyAsync(changes);
         _copied.IntersectWith(diff.Paths);
-        Say($"{Pluralizer.Of(changes.Length, "change was", "changes were")} made to the copy, "
+        call.Console.Note($"{Pluralizer.Of(changes.Length, "change was", "changes were")} made to the copy, "
             + $"which has {Pluralizer.Keys(diff.Paths.Count)} now.");
 
         // A v2 directory would take the foreign keys in it along.
@@ -140,19 +129,13 @@ internal sealed class CopyCommand(Invocation call, IMirror mirror)
         ChangePrinter.Print(call, differences, mirror.TargetTop);
         foreach (var key in unreadable)
         {
-            Say($"Not copied: {InvalidUtf8.Show(key)}: {InvalidUtf8.Reason}.");
+            call.Console.Note($"Not copied: {InvalidUtf8.Show(key)}: {InvalidUtf8.Reason}.");
         }
 
-        Say(differences.Count > 0
+        call.Console.Note(differences.Count > 0
             ? $"{Pluralizer.Of(differences.Count, "key differs", "keys differ")}; something else writes to one of the two sides."
             : unreadable.Count > 0 ? $"The copy is not complete: it lacks {Pluralizer.Keys(unreadable.Count)}."
             : mirror.DescribeEqual(paths.Count));
         return differences.Count + unreadable.Count == 0 ? ExitCode.Success : ExitCode.ServerError;
-    }
-
-    private void Say(string line)
-    {
-        call.Console.Errors.WriteLine(line);
-        call.Console.Errors.Flush();
     }
 }

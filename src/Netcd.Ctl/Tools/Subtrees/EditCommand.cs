@@ -22,7 +22,8 @@ internal static class EditCommand
 
         var key = V2KeyInvocation.KeyOf(call);
         using var cluster = await V2Session.OpenAsync(call);
-        var before = await FindAsync(call, cluster, key);
+        var (before, _) = await cluster.SendAsync(
+            (keys, timeout) => keys.FindAsync(key, new ReadOptions { Quorum = true }, mayBeBelowKey: false, timeout));
         if (before is { IsDirectory: true })
         {
             throw new CommandException(ExitCode.BadArguments, $"{key}: is a directory");
@@ -95,23 +96,6 @@ internal static class EditCommand
         {
             return $"{FailureMessages.Describe(call, problem)}\n"
                 + (problem.MayBeDone ? "It may have been saved anyway" : "Nothing was saved");
-        }
-    }
-
-    private static async Task<KeyNode?> FindAsync(Invocation call, V2Session cluster, string key)
-    {
-        try
-        {
-            return (await cluster.Client.Keys.GetAsync(key, new ReadOptions { Quorum = true }, cluster.TimeoutToken))
-                .Node;
-        }
-        catch (NetcdException missing) when (missing.ErrorCode == NetcdErrorCode.KeyNotFound)
-        {
-            return null;
-        }
-        catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
-        {
-            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
         }
     }
 

@@ -40,18 +40,7 @@ internal static class ImportCommand
         using var subtree = Subtree.In(cluster, top);
         var existing = await subtree.ReadAsync(call, cluster.TimeoutToken);
         var changes = SubtreeChange.Diff(existing, wanted, call.Flags.Switch("delete"));
-        if (call.Flags.Switch("dry-run"))
-        {
-            ChangePrinter.Print(call, changes, top);
-            call.Console.Errors.WriteLine($"{Pluralizer.Of(changes.Count, "change", "changes")} would be made to {top}.");
-            return ExitCode.Success;
-        }
-
-        await ApplyAsync(call, subtree, changes, clients);
-        call.Console.Errors.WriteLine(
-            $"{Pluralizer.Of(changes.Count, "change was", "changes were")} made "
-                + $"to {top}; {Pluralizer.Of(wanted.Count, "key is", "keys are")} as in the file.");
-        return ExitCode.Success;
+        return await FinishAsync(call, changes, top, top, wanted.Count, () => ApplyAsync(call, subtree, changes, clients));
     }
 
     /// <summary>Returns the number of concurrent writers: <c>-c</c>.</summary>
@@ -97,13 +86,8 @@ internal static class ImportCommand
         }
         catch (NetcdException problem)
         {
-            throw new CommandException(
-                ExitCode.ServerError,
-                $"{done} of {changes.Count} changes are "
-                    + $"made; {failed?.Describe(subtree.Top)} failed.\n{FailureMessages.Describe(call, problem)}")
-            {
-                IsTransient = FailureMessages.IsTransient(problem),
-            };
+            throw FailureMessages.ErrorOf(
+                call, problem, $"{done} of {changes.Count} changes are made; {failed?.Describe(subtree.Top)} failed.\n");
         }
     }
 
@@ -130,18 +114,28 @@ internal static class ImportCommand
         }
 
         var changes = V3Subtree.Diff(await subtree.ReadAsync(), entries, call.Flags.Switch("delete"));
+        return await FinishAsync(call, changes, subtree.Prefix, subtree.Name, entries.Count, async () =>
+        {
+            await subtree.CheckSizeAsync(changes);
+            await subtree.ApplyAsync(changes);
+        });
+    }
+
+    /// <summary>Applies the changes, or only prints them in a dry run. Messages give the name for the directory or prefix.</summary>
+    private static async Task<int> FinishAsync(
+        Invocation call, IReadOnlyList<SubtreeChange> changes, string top, string name, int keys, Func<Task> apply)
+    {
         if (call.Flags.Switch("dry-run"))
         {
-            ChangePrinter.Print(call, changes, subtree.Prefix);
-            call.Console.Errors.WriteLine($"{Pluralizer.Of(changes.Count, "change", "changes")} would be made to {subtree.Name}.");
+            ChangePrinter.Print(call, changes, top);
+            call.Console.Errors.WriteLine($"{Pluralizer.Of(changes.Count, "change", "changes")} would be made to {name}.");
             return ExitCode.Success;
         }
 
-        await subtree.CheckSizeAsync(changes);
-        await subtree.ApplyAsync(changes);
+        await apply();
         call.Console.Errors.WriteLine(
-            $"{Pluralizer.Of(changes.Count, "change was", "changes were")} made to {subtree.Name}; "
-                + $"{Pluralizer.Of(entries.Count, "key is", "keys are")} as in the file.");
+            $"{Pluralizer.Of(changes.Count, "change was", "changes were")} made to {name}; "
+                + $"{Pluralizer.Of(keys, "key is", "keys are")} as in the file.");
         return ExitCode.Success;
     }
 

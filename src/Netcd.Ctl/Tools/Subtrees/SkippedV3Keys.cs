@@ -3,7 +3,6 @@ using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
-using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Subtrees;
@@ -15,7 +14,6 @@ internal static class SkippedV3Keys
 
     /// <summary>Notes them.</summary>
     /// <returns>The number of those keys.</returns>
-    /// <exception cref="CommandException">A request failed.</exception>
     public static async Task<long> NoteAsync(Invocation call, NetcdV3Client client, string prefix)
     {
         V3KeyRange[] ranges = prefix switch
@@ -38,10 +36,6 @@ internal static class SkippedV3Keys
         catch (NetcdV3Exception problem) when (problem.Message == V3Errors.PermissionDenied)
         {
             Note(call, $"Keys outside the v3 prefix {prefix} are skipped. This user may not read them.");
-        }
-        catch (NetcdV3Exception problem)
-        {
-            throw V3Clients.ErrorOf(problem);
         }
 
         if (count > 0)

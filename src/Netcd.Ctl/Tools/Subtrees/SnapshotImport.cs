@@ -42,9 +42,7 @@ internal static class SnapshotImport
         }
         catch (NetcdException problem)
         {
-            throw new CommandException(
-                ExitCode.ServerError,
-                $"{written} of {keys.Count} keys are imported; the import can be repeated.\n{FailureMessages.Describe(call, problem)}");
+            throw FailureMessages.ErrorOf(call, problem, $"{written} of {keys.Count} keys are imported; the import can be repeated.\n");
         }
 
         call.Console.Output.WriteLine($"finished importing {written} keys");

@@ -21,9 +21,6 @@ internal sealed class Subtree(NetcdClientOptions options, string top) : IDisposa
 
     public static Subtree In(V2Session cluster, string top) => new(cluster.Options with { Endpoints = cluster.Client.Endpoints }, top);
 
-    public static CommandException ErrorOf(Invocation call, Exception problem) =>
-        new(ExitCode.ServerError, FailureMessages.Describe(call, problem)) { IsTransient = FailureMessages.IsTransient(problem) };
-
     public void Dispose() => Client.Dispose();
 
     /// <summary>Reads all entries. Returns an empty list if the directory does not exist.</summary>
@@ -32,47 +29,19 @@ internal sealed class Subtree(NetcdClientOptions options, string top) : IDisposa
     {
         try
         {
-            var response = await Client.Keys.GetAsync(
-                top, new ReadOptions { Recursive = true, Sorted = true, Quorum = true }, cancellationToken);
-            Index = response.StoreIndex;
-            return SubtreeEntry.Flatten(response.Node);
-        }
-        catch (NetcdException missing) when (missing.ErrorCode == NetcdErrorCode.KeyNotFound)
-        {
-            Index = missing.Index;
-            return [];
+            (var node, Index) = await Client.Keys.FindAsync(
+                top, new ReadOptions { Recursive = true, Sorted = true, Quorum = true }, mayBeBelowKey: false, cancellationToken);
+            return node is null ? [] : SubtreeEntry.Flatten(node);
         }
         catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
         {
-            throw ErrorOf(call, problem);
+            throw FailureMessages.ErrorOf(call, problem);
         }
     }
 
-    public async Task<bool> ExistsAsync()
-    {
-        try
-        {
-            await Client.Keys.GetAsync(top, new ReadOptions { Quorum = true });
-            return true;
-        }
-        catch (NetcdException missing) when (missing.ErrorCode == NetcdErrorCode.KeyNotFound)
-        {
-            return false;
-        }
-    }
-
-    /// <summary>Reads the cluster's store index, which counts its changes.</summary>
-    public async Task<ulong> ReadStoreIndexAsync()
-    {
-        try
-        {
-            return (await Client.Keys.GetAsync(top, new ReadOptions { Quorum = true })).StoreIndex;
-        }
-        catch (NetcdException missing) when (missing.ErrorCode == NetcdErrorCode.KeyNotFound)
-        {
-            return missing.Index;
-        }
-    }
+    /// <summary>Reads the directory without its descendants, and the cluster's store index, which counts its changes.</summary>
+    public Task<(KeyNode? Node, ulong Index)> ReadTopAsync() =>
+        Client.Keys.FindAsync(top, new ReadOptions { Quorum = true }, mayBeBelowKey: false, CancellationToken.None);
 
     /// <summary>Returns whether a directory is this one or a descendant of it.</summary>
     public bool Contains(string directory) => $"{directory.TrimEnd('/')}/".StartsWith($"{top.TrimEnd('/')}/", StringComparison.Ordinal);

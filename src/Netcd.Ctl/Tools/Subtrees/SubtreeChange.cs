@@ -42,14 +42,6 @@ internal sealed record SubtreeChange(SubtreeEntry? Before, SubtreeEntry? After)
         static bool HasName(SubtreeEntry entry) => !InvalidUtf8.IsIn(entry.Path);
     }
 
-    public static IEnumerable<string> ParentsOf(string path)
-    {
-        for (var end = path.LastIndexOf('/'); end > 0; end = path.LastIndexOf('/', end - 1))
-        {
-            yield return path[..end];
-        }
-    }
-
     /// <summary>Returns the full key, for a subtree rooted at <paramref name="top"/>.</summary>
     public string FullKey(string top) => IsV3 ? top + Path : $"{top.TrimEnd('/')}/{Path}".TrimEnd('/');
 
@@ -69,21 +61,22 @@ internal sealed record SubtreeChange(SubtreeEntry? Before, SubtreeEntry? After)
     private static IEnumerable<SubtreeEntry> Removals(
         IReadOnlyList<SubtreeEntry> existing, IReadOnlyList<SubtreeEntry> wanted, Dictionary<string, SubtreeEntry> after)
     {
-        var directories = wanted.SelectMany(entry => ParentsOf(entry.Path))
+        var directories = wanted.SelectMany(entry => V2Paths.ParentsOf(entry.Path))
             .Concat(wanted.Where(entry => entry.IsDirectory).Select(entry => entry.Path))
             .ToHashSet(StringComparer.Ordinal);
         var removed = existing
             .Where(entry => entry.Path.Length > 0 && !after.ContainsKey(entry.Path)
                 && !(entry.IsDirectory && directories.Contains(entry.Path)))
             .ToArray();
-        var emptied = removed.SelectMany(entry => ParentsOf(entry.Path)).Except(directories).Except(removed.Select(entry => entry.Path));
+        var emptied = removed.SelectMany(entry => V2Paths.ParentsOf(entry.Path)).Except(directories)
+            .Except(removed.Select(entry => entry.Path));
         return removed.Concat(emptied.Select(path => new SubtreeEntry(path, Value: null, TimeToLive: null)));
     }
 
     /// <summary>Returns the directories that have a TTL and should have none. Permanent ones with keys have no entry.</summary>
     private static IEnumerable<SubtreeEntry> PermanentParents(
         IReadOnlyList<SubtreeEntry> wanted, Dictionary<string, SubtreeEntry> before, Dictionary<string, SubtreeEntry> after) =>
-        wanted.SelectMany(entry => ParentsOf(entry.Path)).Except(after.Keys)
+        wanted.SelectMany(entry => V2Paths.ParentsOf(entry.Path)).Except(after.Keys)
             .Where(path => before.GetValueOrDefault(path) is { IsDirectory: true, TimeToLive: not null })
             .Select(path => new SubtreeEntry(path, Value: null, TimeToLive: null));
 

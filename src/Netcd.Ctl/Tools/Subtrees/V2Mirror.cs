@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Netcd.Client;
 using Netcd.Client.Keys;
 using Netcd.Client.Watching;
 using Netcd.Ctl.CommandLine;
@@ -42,25 +41,17 @@ internal sealed class V2Mirror(Invocation call, V2Session cluster, Subtree sourc
 
     public async Task<MirrorDiff> StartAsync()
     {
-        try
+        if ((await source.ReadTopAsync()).Node is null)
         {
-            if (!await source.ExistsAsync())
-            {
-                throw new CommandException(
-                    ExitCode.ServerError, $"There is no key {source.Top}. Nothing was changed at the other cluster.");
-            }
-
-            if ((source.Contains(target.Top) || target.Contains(source.Top)) && await IsSameClusterAsync())
-            {
-                throw new CommandException(
-                    ExitCode.BadArguments,
-                    $"--to leads to the same cluster, where {source.Top} can't be copied to {target.Top}. Name a directory beside it "
-                        + $"with --to-key.");
-            }
+            throw new CommandException(ExitCode.ServerError, $"There is no key {source.Top}. Nothing was changed at the other cluster.");
         }
-        catch (NetcdException problem)
+
+        if ((source.Contains(target.Top) || target.Contains(source.Top)) && await IsSameClusterAsync())
         {
-            throw Subtree.ErrorOf(call, problem);
+            throw new CommandException(
+                ExitCode.BadArguments,
+                $"--to leads to the same cluster, where {source.Top} can't be copied to {target.Top}. Name a directory beside it "
+                    + $"with --to-key.");
         }
 
         return await DiffAsync();
@@ -139,9 +130,9 @@ internal sealed class V2Mirror(Invocation call, V2Session cluster, Subtree sourc
     {
         var members = await source.Client.Members.ListAsync();
         var others = await target.Client.Members.ListAsync();
-        var before = await source.ReadStoreIndexAsync();
-        var between = await target.ReadStoreIndexAsync();
+        var before = (await source.ReadTopAsync()).Index;
+        var between = (await target.ReadTopAsync()).Index;
         return members.Select(member => member.Id).Intersect(others.Select(member => member.Id)).Any()
-            && before <= between && between <= await source.ReadStoreIndexAsync();
+            && before <= between && between <= (await source.ReadTopAsync()).Index;
     }
 }

@@ -52,18 +52,7 @@ internal sealed class V3Subtree(NetcdV3Client client, string directory, Progress
     }
 
     /// <summary>Reads all keys at one revision.</summary>
-    /// <exception cref="CommandException">A request failed.</exception>
-    public async Task<IReadOnlyList<SubtreeEntry>> ReadAsync()
-    {
-        try
-        {
-            return await StreamAsync().ToListAsync();
-        }
-        catch (NetcdV3Exception problem)
-        {
-            throw V3Clients.ErrorOf(problem);
-        }
-    }
+    public async Task<IReadOnlyList<SubtreeEntry>> ReadAsync() => await StreamAsync().ToListAsync();
 
     /// <summary>The same, a page at a time.</summary>
     public async IAsyncEnumerable<SubtreeEntry> StreamAsync()

@@ -1,4 +1,3 @@
-using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
@@ -83,13 +82,9 @@ internal static class TrialCommands
         {
             throw Refusal("--endpoints names a learner, which refuses this command's requests. Give the client URL of a voter");
         }
-        catch (NetcdV3Exception problem)
+        catch (NetcdV3Exception problem) when (V3Probe.IsDenied(problem))
         {
-            throw V3Clients.ErrorOf(problem, V3Probe.IsDenied(problem) ? "This command needs --user with the role root.\n" : "");
-        }
-        catch (NetcdException problem)
-        {
-            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
+            throw V3Clients.ErrorOf(problem, "This command needs --user with the role root.\n");
         }
     }
 }

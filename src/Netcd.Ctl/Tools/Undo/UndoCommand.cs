@@ -17,8 +17,6 @@ namespace Netcd.Ctl.Tools.Undo;
 /// <remarks>It reads the cluster before the source, since a replay may take minutes. What changes from then on is left alone.</remarks>
 internal static class UndoCommand
 {
-    private const string Repeat = "The command can be repeated.\n";
-
     public static Command Command { get; } = new("undo", "put keys back from a continuous backup, a snapshot file or old revisions")
     {
         Arguments = "<prefix>",
@@ -68,13 +66,9 @@ internal static class UndoCommand
                 ? UndoNamespaceAsync(request, new Registry(client, RegistryKeys.Of(prefix)), key, options)
                 : request.UseSourceAsync(client, prefix, source => UndoKeysAsync(request, source, client, prefix, options)));
         }
-        catch (NetcdV3Exception problem)
+        catch (Exception problem) when (FailureMessages.IsOfCommand(problem))
         {
-            throw V3Clients.ErrorOf(problem, Repeat);
-        }
-        catch (NetcdException problem)
-        {
-            throw new CommandException(ExitCode.ServerError, Repeat + FailureMessages.Describe(call, problem));
+            throw FailureMessages.ErrorOf(call, problem, "The command can be repeated.\n");
         }
     }
 

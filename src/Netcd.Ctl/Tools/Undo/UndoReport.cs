@@ -25,8 +25,7 @@ internal sealed class UndoReport(Invocation call)
     {
         if (_rehearsal is null)
         {
-            call.Console.Errors.WriteLine(text);
-            call.Console.Errors.Flush();
+            call.Console.Note(text);
         }
     }
 

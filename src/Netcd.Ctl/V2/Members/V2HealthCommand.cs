@@ -170,7 +170,7 @@ internal static class V2HealthCommand
         catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
         {
             PrintText(call, "cluster may be unhealthy: failed to list members");
-            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
+            throw FailureMessages.ErrorOf(call, problem);
         }
     }
 

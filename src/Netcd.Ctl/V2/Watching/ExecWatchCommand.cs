@@ -43,8 +43,7 @@ internal static class ExecWatchCommand
             {
                 if (response.Node.IsDirectory)
                 {
-                    call.Console.Errors.WriteLine($"Ignored dir {response.Node.Key} change");
-                    await call.Console.Errors.FlushAsync();
+                    call.Console.Note($"Ignored dir {response.Node.Key} change");
                     continue;
                 }
 
@@ -91,9 +90,8 @@ internal static class ExecWatchCommand
         else
         {
             start.Environment.Remove(ValueVariable);
-            call.Console.Errors.WriteLine(
+            call.Console.Note(
                 $"The value of {key} {obstacle}: {program[0]} starts without {ValueVariable}, and may get the key itself.");
-            call.Console.Errors.Flush();
         }
 
         try

@@ -21,7 +21,7 @@ internal static class WatchEventReader
     {
         using var interrupted = new CtrlCHandler(cancellationToken);
         using var cluster = await V2Session.OpenAsync(call);
-        var currentIndex = await ReadCurrentIndexAsync(call, cluster, key);
+        var currentIndex = await ReadCurrentIndexAsync(cluster, key);
         var options = new WatchOptions
         {
             Recursive = call.Flags.Switch("recursive"),
@@ -30,7 +30,7 @@ internal static class WatchEventReader
 
         var startsInHistory = call.Flags.Number("after-index") > 0;
         await using var changes = cluster.Client.Keys.WatchAsync(key, options, interrupted.Token).GetAsyncEnumerator(interrupted.Token);
-        while (await NextAsync(call, changes))
+        while (await NextAsync(changes))
         {
             switch (changes.Current)
             {
@@ -38,12 +38,11 @@ internal static class WatchEventReader
                     yield return changed.Answer;
                     break;
                 case KeyResync { Loss: { } loss } when startsInHistory:
-                    throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, loss));
+                    throw FailureMessages.ErrorOf(call, loss);
                 case KeyResync resync:
-                    call.Console.Errors.WriteLine(
+                    call.Console.Note(
                         $"The cluster cleared events before this command could read them; {key} is watched again from "
                             + $"index {resync.Index} on.");
-                    await call.Console.Errors.FlushAsync(interrupted.Token);
                     break;
             }
 
@@ -51,7 +50,7 @@ internal static class WatchEventReader
         }
     }
 
-    private static async Task<bool> NextAsync(Invocation call, IAsyncEnumerator<KeyChange> changes)
+    private static async Task<bool> NextAsync(IAsyncEnumerator<KeyChange> changes)
     {
         try
         {
@@ -61,26 +60,9 @@ internal static class WatchEventReader
         {
             return false; // The user has interrupted the command.
         }
-        catch (NetcdException error)
-        {
-            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, error));
-        }
     }
 
     /// <summary>Reads the current store index, after which the watch starts.</summary>
-    private static async Task<ulong> ReadCurrentIndexAsync(Invocation call, V2Session cluster, string key)
-    {
-        try
-        {
-            return (await cluster.Client.Keys.GetAsync(key, cluster.TimeoutToken)).StoreIndex;
-        }
-        catch (NetcdException missing) when (missing.ErrorCode is NetcdErrorCode.KeyNotFound or NetcdErrorCode.NotADirectory)
-        {
-            return missing.Index;
-        }
-        catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
-        {
-            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
-        }
-    }
+    private static async Task<ulong> ReadCurrentIndexAsync(V2Session cluster, string key) =>
+        (await cluster.SendAsync((keys, timeout) => keys.FindAsync(key, new ReadOptions(), mayBeBelowKey: true, timeout))).Index;
 }

@@ -215,8 +215,7 @@ internal static class V3WatchCommand
     {
         lock (call.Console.Errors)
         {
-            call.Console.Errors.WriteLine(line);
-            call.Console.Errors.Flush();
+            call.Console.Note(line);
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Unicode;
 using Netcd.Client;
 using Netcd.Client.Keys;
+using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Tree;
@@ -67,8 +68,6 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
             }
         }
     }
-
-    private static bool IsMissing(NetcdException error) => error.ErrorCode is NetcdErrorCode.KeyNotFound or NetcdErrorCode.NotADirectory;
 
     /// <summary>Compares one key, or one directory without its children.</summary>
     private bool IsAsWanted(KeyNode? present, StoreNode? wanted) =>
@@ -229,16 +228,6 @@ internal sealed class V2Undo(NetcdClient client, byte[] top, UndoReport report)
         return children;
     }
 
-    private async Task<(KeyNode? Node, ulong Index)> ReadAsync(string key, bool isRecursive = true)
-    {
-        try
-        {
-            var response = await client.Keys.GetAsync(key, new ReadOptions { Recursive = isRecursive, Sorted = true, Quorum = true });
-            return (response.Node, response.StoreIndex);
-        }
-        catch (NetcdException missing) when (IsMissing(missing))
-        {
-            return (null, missing.Index);
-        }
-    }
+    private Task<(KeyNode? Node, ulong Index)> ReadAsync(string key, bool isRecursive = true) => client.Keys.FindAsync(
+        key, new ReadOptions { Recursive = isRecursive, Sorted = true, Quorum = true }, mayBeBelowKey: true, CancellationToken.None);
 }

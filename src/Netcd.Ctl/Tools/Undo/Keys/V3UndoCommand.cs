@@ -212,9 +212,8 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
             report.Refuse(ExitCode.BadArguments, $"this would {summary}. If that is meant, add --yes.");
         }
 
-        return console.Confirm($"This will {summary}.")
-            ? revives
-            : throw new CommandException(ExitCode.BadArguments, "Nothing was changed.");
+        console.Confirm($"This will {summary}.");
+        return revives;
 
         static (string Uid, bool IsTerminating) LifeOf(byte[] value)
         {

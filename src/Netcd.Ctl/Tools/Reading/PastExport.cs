@@ -37,11 +37,10 @@ internal static class PastExport
     {
         var (top, isManifests) = ($"{V3Subtree.NameOf(V3Subtree.PrefixOf(directory))} at {source.Point}", call.Flags.Switch("manifests"));
         var isShown = call.Console.IsOutputTerminal && ExportFile.PathOf(call) == "-";
-        var prefix = keys.Registry?.Prefix ?? V3Subtree.PrefixOf(directory);
-        if (keys.Registry is null && !isManifests && !isShown) // Nothing has to be checked before the first key is written.
+        var prefix = ArgumentBytes.Encode(keys.Registry?.Prefix ?? V3Subtree.PrefixOf(directory));
+        if (keys.Selection.Names is null && !isManifests && !isShown) // Nothing has to be checked before the first key is written.
         {
-            await ExportFile.WriteKeysAsync(call, EtcdApi.V3, top, EntriesOfAsync(source.StreamAsync(keys.Selection)));
-            return ExitCode.Success;
+            return await WriteKeysAsync(source.StreamAsync(keys.Selection));
         }
 
         var pairs = (await source.ReadAsync(keys.Selection)).ToList();
@@ -52,10 +51,7 @@ internal static class PastExport
             keys = keys with { Argument = one.Key };
         }
 
-        if (keys.FindAbsent(pairs.Select(static pair => pair.Key)) is { } absent)
-        {
-            throw new CommandException(ExitCode.ServerError, $"There is no {absent} in {top}. {keys.NameAdvice}.");
-        }
+        RequireFound(pairs);
 
         // A masked Secret would replace the real one when the export is applied, so a file and a pipe get the values.
         if (isShown && pairs.Exists(one => keys.Hides(call, one)))
@@ -64,24 +60,56 @@ internal static class PastExport
                 "the export would show the values of Secrets on this terminal. Give a file, or add --show-secrets");
         }
 
-        if (isManifests)
+        return await (isManifests
+            ? new ManifestExport(call, keys, source).WriteAsync(pairs, top)
+            : WriteKeysAsync(pairs.ToAsyncEnumerable()));
+
+        void RequireFound(List<KeyValue> found)
         {
-            return await new ManifestExport(call, keys, source).WriteAsync(pairs, top);
+            if (keys.FindAbsent(found.Select(static pair => pair.Key)) is { } absent)
+            {
+                throw new CommandException(ExitCode.ServerError, $"There is no {absent} in {top}. {keys.NameAdvice}.");
+            }
         }
 
-        if (pairs.RemoveAll(pair => !pair.Key.Span.StartsWith(ArgumentBytes.Encode(prefix))) is > 0 and var outside)
+        async Task<int> WriteKeysAsync(IAsyncEnumerable<KeyValue> stored)
         {
-            call.Console.Errors.WriteLine($"Left out: {Pluralizer.Keys(outside)} below {RegistryKeys.OpenShiftPrefix}. "
-                + "For those, repeat the command with that prefix.");
+            await ExportFile.WriteKeysAsync(call, EtcdApi.V3, top, EntriesOfAsync(SkipOutsideAsync(stored)));
+            return ExitCode.Success;
         }
 
-        await ExportFile.WriteKeysAsync(call, EtcdApi.V3, top, EntriesOfAsync(pairs.ToAsyncEnumerable()));
-        return ExitCode.Success;
+        async IAsyncEnumerable<KeyValue> SkipOutsideAsync(IAsyncEnumerable<KeyValue> stored)
+        {
+            var (isEmpty, outside) = (true, 0);
+            await foreach (var pair in stored)
+            {
+                isEmpty = false;
+                if (pair.Key.Span.StartsWith(prefix))
+                {
+                    yield return pair;
+                }
+                else
+                {
+                    outside++;
+                }
+            }
+
+            if (isEmpty && keys.Registry is not null)
+            {
+                RequireFound([]);
+            }
+
+            if (outside > 0)
+            {
+                call.Console.Errors.WriteLine($"Left out: {Pluralizer.Keys(outside)} below {RegistryKeys.OpenShiftPrefix}. "
+                    + "For those, repeat the command with that prefix.");
+            }
+        }
 
         // A key gets the TTL for which its lease was granted. One whose lease is unknown must still expire.
         async IAsyncEnumerable<SubtreeEntry> EntriesOfAsync(IAsyncEnumerable<KeyValue> stored)
         {
-            var (start, ttls) = (ArgumentBytes.Encode(prefix).Length, new Dictionary<long, long?> { [0] = null });
+            var ttls = new Dictionary<long, long?> { [0] = null };
             await foreach (var pair in stored)
             {
                 if (!ttls.TryGetValue(pair.Lease, out var ttl))
@@ -96,7 +124,7 @@ internal static class PastExport
                     }
                 }
 
-                yield return new(ArgumentBytes.Decode(pair.Key.Span[start..]), ArgumentBytes.Decode(pair.Value.Span), ttl);
+                yield return new(ArgumentBytes.Decode(pair.Key.Span[prefix.Length..]), ArgumentBytes.Decode(pair.Value.Span), ttl);
             }
         }
     }

@@ -107,7 +107,8 @@ public sealed class BackupSources : IAsyncLifetime
     private async Task<TestMember> StartAsync(ServerOptions options, string backup)
     {
         var program = ServerProgram.Netcd(typeof(BackupSources).Assembly);
-        var member = new TestMember(await ServerProcess.StartAsync(program, options with { Extra = ["--backup-url", PathOf(backup)] }));
+        string[] flags = ["--backup-url", PathOf(backup), "--enable-console=true"];
+        var member = new TestMember(await ServerProcess.StartAsync(program, options with { Extra = flags }));
         await WaitForAsync(backup, "1 base");
         return member;
     }

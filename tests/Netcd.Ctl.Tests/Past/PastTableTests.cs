@@ -1,5 +1,10 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using Netcd.Ctl.Tests.Differential;
+using Netcd.Server.Backup.Archive;
+using Netcd.Server.Options;
+using Netcd.Server.Startup.Pods;
+using Netcd.TestKit.Logging;
 
 namespace Netcd.Ctl.Tests.Past;
 
@@ -61,6 +66,51 @@ public sealed class PastTableTests(BackupSources sources) : IClassFixture<Backup
                 ? result.ExitCode == 0 && Regex.IsMatch(result.Output, line.Answer) && Regex.IsMatch(result.Errors, covered)
                 : result is { ExitCode: 1, Output: "" } && Regex.IsMatch(result.Errors, $"Error: .*{cause}"),
             result.ToString());
+    }
+
+    [Theory]
+    [InlineData("current", "blue", null)]
+    [InlineData("stopped", "later", "complete only until .*revision 2")]
+    [InlineData("gap", "in the gap", "a gap between .*revision 2")]
+    [InlineData("lost", "blue", null)]
+    [InlineData("lost", "last", "is missing")]
+    [InlineData("restored", "blue", null)] // A pod can ask nobody, so it takes the timeline of that time.
+    [InlineData("v2", "blue in v2", null)]
+    public void A_pod_restores_the_right_point_and_logs_what_was_covered_or_names_the_cause(string backup, string when, string? cause)
+    {
+        var log = new RecordingLog();
+        var time = TimeOf(when);
+        var options = new MemberOptions
+        {
+            Name = "s-0",
+            DataDirectory = sources.PathOf($"pod of {backup} at {when}"),
+            AdvertisePeerUrls = ["http://127.0.0.1:2380"],
+            Archive = new ArchiveOptions(sources.PathOf(backup)),
+        };
+
+        var wait = PodRestore.FromBackup(options, new PointInTime { Time = time }, includesDeleted: false, log);
+
+        var (point, timeline) = backup == "v2" ? (sources.BlueInV2, @"\w+") : ($@"{sources.Times.Blue} \(revision 3", sources.Timeline);
+        Assert.Matches(cause ?? $"restored the backup to {point}.* of history {timeline} from .* to ", wait?.Reason ?? log.All);
+        Assert.Equal(cause is null, Directory.Exists(Path.Combine(options.DataDirectory, "member", "wal")));
+    }
+
+    /// <summary>A member reads only its own backup. The key is /app/color, and its value red.</summary>
+    [Theory]
+    [InlineData("current", "now", 200, """api":3,"from":"[^"]+","to":"[^"]+","isCurrent":true,"gaps":\[\]},"kvs":.*"value":"cmVk""")]
+    [InlineData("restored", "now", 200, """revision":1000000005,"coverage":{"history":"\w+",.*"value":"cmVk""")]
+    [InlineData("restored", "blue", 409, "give netcdctl --history ")]
+    [InlineData("v2", "now", 200, """api":3,.*"kvs":\[\]""")]
+    public async Task The_console_gets_the_right_keys_with_what_was_covered_or_the_cause(
+        string backup, string when, int status, string body)
+    {
+        var member = backup == "current" ? sources.Writer : backup == "restored" ? sources.Restored : sources.Emptied;
+        var seconds = TimeOf(when).ToUnixTimeSeconds();
+
+        var response = await member.Server.GetAsync($"/netcd/backup/keys?at={seconds}&key=L2FwcC9j&range_end=L2FwcC9k");
+
+        Assert.Matches(body, response.Body);
+        Assert.Equal(status, response.Status);
     }
 
     [Fact]
@@ -128,6 +178,16 @@ public sealed class PastTableTests(BackupSources sources) : IClassFixture<Backup
         Assert.Equal("/app/color\nblue\n", (await RunAsync([.. get, "--revision", "3"])).Output);
         Assert.Equal("/app/color\nred\n", (await RunAsync([.. get, "--revision", "4"])).Output);
     }
+
+    private DateTimeOffset TimeOf(string when) => when switch
+    {
+        "now" => DateTimeOffset.UtcNow.AddSeconds(1), // The console cuts off the fraction.
+        "later" => DateTimeOffset.UtcNow.AddMinutes(10),
+        "blue" => DateTimeOffset.Parse(sources.Times.Blue, CultureInfo.InvariantCulture),
+        "last" => DateTimeOffset.Parse(sources.Times.Last, CultureInfo.InvariantCulture),
+        "in the gap" => DateTimeOffset.Parse(sources.Times.InGap, CultureInfo.InvariantCulture),
+        _ => DateTimeOffset.Parse(sources.BlueInV2, CultureInfo.InvariantCulture),
+    };
 
     private static Task<CtlResult> RunAsync(params string[] arguments) =>
         Netcdctl.RunAsync("netcdctl", [.. Netcdctl.TimeoutFlags, .. arguments], input: "");

@@ -60,7 +60,7 @@ internal sealed class BackupKeysEndpoint(Member member, RootPageGuard guard)
             : null;
     }
 
-    private static async Task RespondAsync(HttpExchange exchange, Task<(long Revision, IReadOnlyList<ArchivedKey> Keys)> reading)
+    private static async Task RespondAsync(HttpExchange exchange, Task<ArchivedRange> reading)
     {
         try
         {
@@ -77,12 +77,13 @@ internal sealed class BackupKeysEndpoint(Member member, RootPageGuard guard)
             return;
         }
 
-        var (revision, keys) = await reading;
+        var (revision, keys, coverage) = await reading;
         exchange.AddHeader("Content-Type"u8, "application/json"u8);
         exchange.AddHeader("Cache-Control"u8, "no-store"u8);
         await using var json = new Utf8JsonWriter(exchange.Body);
         json.WriteStartObject();
         json.WriteNumber("revision"u8, revision);
+        WriteCoverage(json, coverage);
         json.WriteStartArray("kvs"u8);
         var flushedBytes = 0L;
         foreach (var (key, value, lease) in keys)
@@ -99,6 +100,27 @@ internal sealed class BackupKeysEndpoint(Member member, RootPageGuard guard)
                 await exchange.FlushAsync();
                 await Task.Yield(); // A flush may continue on a socket thread.
             }
+        }
+
+        json.WriteEndArray();
+        json.WriteEndObject();
+    }
+
+    private static void WriteCoverage(Utf8JsonWriter json, Coverage coverage)
+    {
+        json.WriteStartObject("coverage"u8);
+        json.WriteString("history"u8, coverage.TimelineId);
+        json.WriteNumber("api"u8, value: 3);
+        json.WriteString("from"u8, coverage.Start.TimeText);
+        json.WriteString("to"u8, coverage.End.TimeText);
+        json.WriteBoolean("isCurrent"u8, coverage.IsCurrent);
+        json.WriteStartArray("gaps"u8);
+        foreach (var (from, to) in coverage.Gaps)
+        {
+            json.WriteStartObject();
+            json.WriteString("from"u8, from.TimeText);
+            json.WriteString("to"u8, to.TimeText);
+            json.WriteEndObject();
         }
 
         json.WriteEndArray();

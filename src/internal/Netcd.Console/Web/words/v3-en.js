@@ -115,6 +115,8 @@ export default {
   showDifference: 'Show the difference',
   fromHistory: '{time} is revision {revision} in this member\'s history.',
   fromBackup: '{time} is revision {revision} in the backup.',
+  backupCovers: 'This reads the v3 keys of its timeline {history}, from {from} to {to}.',
+  backupGap: 'It has a gap from {from} to {to}.',
   undoEmpty: 'there is nothing to put back.',
   undoNow: 'Now',
   undo_create: '{n} to bring back',

@@ -111,6 +111,8 @@ export default {
   showDifference: '显示差异',
   fromHistory: '{time} 对应此成员历史中的修订版本 {revision}。',
   fromBackup: '{time} 对应备份中的修订版本 {revision}。',
+  backupCovers: '读取的是备份时间线 {history} 中的 v3 键，范围从 {from} 到 {to}。',
+  backupGap: '其中从 {from} 到 {to} 有缺口。',
   undoEmpty: '没有需要还原的内容。',
   undoNow: '当前',
   undo_create: '找回 {n} 个',

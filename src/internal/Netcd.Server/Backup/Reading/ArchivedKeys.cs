@@ -36,13 +36,13 @@ public sealed class ArchivedKeys
         _store = store;
     }
 
-    /// <summary>Returns the keys of a range at a time, and the revision then.</summary>
+    /// <summary>Returns the keys of a range at a time, the revision then, and what the backup covers.</summary>
     /// <param name="time">The time.</param>
     /// <param name="start">The first key.</param>
     /// <param name="end">The key after the last; a zero byte for none.</param>
     /// <param name="cancellationToken">Ends the restore.</param>
     /// <exception cref="Exception">One that <see cref="DataCopy.IsDataError"/> accepts. Its message is for the user.</exception>
-    public async Task<(long Revision, IReadOnlyList<ArchivedKey> Keys)> ReadAsync(
+    public async Task<ArchivedRange> ReadAsync(
         DateTimeOffset time, byte[] start, byte[] end, CancellationToken cancellationToken)
     {
         if (Interlocked.Exchange(ref _isReading, 1) == 1)
@@ -62,7 +62,7 @@ public sealed class ArchivedKeys
         }
     }
 
-    private (long, IReadOnlyList<ArchivedKey>) Read(PointInTime pointInTime, KeyRange range, CancellationToken cancellationToken)
+    private ArchivedRange Read(PointInTime pointInTime, KeyRange range, CancellationToken cancellationToken)
     {
         var own = new ClusterPosition(_store.CurrentRevision, V2Index: null) { TimelineId = ClusterTimeline.ReadTag(_markers)?.TimelineId };
         using var archive = ArchiveStore.Open(
@@ -79,7 +79,7 @@ public sealed class ArchivedKeys
                 : throw new IOException($"The folder is too large for the console. {Advice}"));
         }
 
-        return (state.Point.Revision, keys);
+        return new(state.Point.Revision, keys, state.Coverage);
     }
 
     /// <summary>It reads no deleted object: those may be older than the retention, and only the bucket's owner may have them.</summary>
@@ -117,6 +117,9 @@ public sealed class ArchivedKeys
         };
     }
 }
+
+/// <summary>The v3 keys of a range at a revision, with what the backup covers.</summary>
+public sealed record ArchivedRange(long Revision, IReadOnlyList<ArchivedKey> Keys, Coverage Coverage);
 
 /// <summary>A v3 key as the backup has it.</summary>
 /// <param name="Key">The key.</param>

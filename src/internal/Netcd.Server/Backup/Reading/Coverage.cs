@@ -15,10 +15,10 @@ public sealed record Coverage(IReadOnlyList<ArchiveSpan> Spans, ArchivePoint End
 
     public string? KeptAs => Spans[0].KeptAs;
 
-    internal string OlderAdvice => Older is null ? "" : $" For an older timeline, give netcdctl --history {Older}.";
-
-    private IEnumerable<(ArchivePoint From, ArchivePoint To)> Gaps =>
+    public IEnumerable<(ArchivePoint From, ArchivePoint To)> Gaps =>
         Spans.Zip(Spans.Skip(1), static (one, next) => (one.Last, next.First));
+
+    internal string OlderAdvice => Older is null ? "" : $" For an older timeline, give netcdctl --history {Older}.";
 
     public override string ToString() => KeptAs is not null ? $"the kept point {KeptAs} of history {TimelineId}, at {End}"
         : $"history {TimelineId} from {Start} to {End}{(IsCurrent ? "" : ", where it has stopped")}"

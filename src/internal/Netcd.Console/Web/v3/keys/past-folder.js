@@ -8,9 +8,10 @@ import { readEntries } from '../../editing/v3-store.js';
 import { explain, readEach, t } from '../../parts/ui.js';
 
 /** @import { Bytes, KeyRange } from '../../api/bytes.js' */
+/** @import { Coverage } from '../../api/v3/past.js' */
 /** @import { Entry, Step } from '../../editing/key-store.js' */
 
-/** @typedef {{ entries: Entry[], revision: number, isFromBackup: boolean }} PastFolder Each path is a whole key. */
+/** @typedef {{ entries: Entry[], revision: number, isFromBackup: boolean, coverage?: Coverage }} PastFolder Each path is a whole key. */
 /** @typedef {Step & { current: Bytes | null }} Difference */
 
 /** The name `/app` means that key and the folder `/app/`, and not `/apple`. @param {Bytes} name */
@@ -41,7 +42,7 @@ export async function readAtTime(scope, name, time, signal) {
   try {
     const found = await readBackup(time, rangeOf(name), signal);
     const entries = found.kvs.map(({ key, value, lease }) => ({ path: key, value, lease, ttl: 0 }));
-    return { entries: within(entries, name), revision: found.revision, isFromBackup: true };
+    return { entries: within(entries, name), revision: found.revision, isFromBackup: true, coverage: found.coverage };
   } catch (error) {
     const { status, message } = /** @type {any} */ (error);
     const reason = status === 401 ? t('backupForRoot') : message === '404 page not found' ? t('backupNeedsMember') : explain(error);

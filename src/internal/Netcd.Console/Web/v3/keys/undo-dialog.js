@@ -41,6 +41,7 @@ export function askToUndo(scope, prefix, revision) {
       return {
         description: [
           time && hint(t(past.isFromBackup ? 'fromBackup' : 'fromHistory', { time: then, revision: past.revision })),
+          past.coverage && hint(describeCoverage(past.coverage)),
           describe(steps, then),
           leftOut > 0 && h('p', { class: 'warning' }, t('leasesEnded', { n: leftOut })),
           steps.some(({ entry, current }) => isObject(current ?? entry.value)) && h('p', { class: 'warning' }, t('kubernetesEdit')),
@@ -75,4 +76,12 @@ function row({ target, kind, entry, current }, then) {
   const ontoggle = () => fill(values, diffTable([t('undoNow'), then], current ?? '', entry.value));
   return h('li', { class: kind },
     h('details', { ontoggle }, h('summary', null, h('span', { class: 'kind' }, t(`undoKind_${kind}`)), ' ', keyLabel(target)), values));
+}
+
+/** @param {import('../../api/v3/past.js').Coverage} coverage */
+function describeCoverage(coverage) {
+  const timesOf = (/** @type {import('../../api/v3/past.js').Period} */ { from, to }) =>
+    ({ from: dateAndTime(new Date(from)), to: dateAndTime(new Date(to)) });
+  const gaps = coverage.gaps.map((gap) => t('backupGap', timesOf(gap)));
+  return [t('backupCovers', { history: coverage.history, ...timesOf(coverage) }), ...gaps].join(' ');
 }

@@ -1,5 +1,4 @@
 using System.Text;
-using Netcd.Client;
 using Netcd.Client.Keys;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;

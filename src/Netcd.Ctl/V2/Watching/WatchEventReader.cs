@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Netcd.Client;
 using Netcd.Client.Keys;
 using Netcd.Client.Watching;
 using Netcd.Ctl.CommandLine;

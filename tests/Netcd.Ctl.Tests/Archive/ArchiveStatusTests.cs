@@ -119,6 +119,26 @@ public sealed class ArchiveStatusTests : ContinuousBackupTest
     }
 
     [Fact]
+    public async Task A_verification_with_only_the_former_key_blames_no_base()
+    {
+        var (former, both) = (new string('a', 64), $"{new string('b', 64)}\n{new string('a', 64)}");
+        Backup = ["--backup-url", Folder.Child("backup"), "--backup-key-file", Folder.Child("key")];
+        foreach (var (keys, listed) in ((string, string)[])[(former, "1 base"), (both, "after a gap")])
+        {
+            await File.WriteAllTextAsync(Folder.Child("key"), keys);
+            using var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("member") });
+            await WaitForAsync(listed);
+        }
+
+        await SucceedAsync("archive", "verify");
+        await File.WriteAllTextAsync(Folder.Child("key"), former);
+        Assert.Equal(5, (await RunAsync("archive", "verify")).ExitCode);
+        await File.WriteAllTextAsync(Folder.Child("key"), both);
+
+        await SucceedAsync("archive", "status");
+    }
+
+    [Fact]
     public async Task Doctor_refuses_the_backup_of_another_cluster_even_if_that_has_the_same_ID()
     {
         string[] backup = Backup = ["--backup-url", Folder.Child("backup")];

@@ -40,6 +40,26 @@ public sealed class CoverageTests : ContinuousBackupTest
     }
 
     [Fact]
+    public async Task No_change_until_now_is_no_answer_if_the_writer_has_just_died()
+    {
+        using (var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("data") }))
+        {
+            await WaitForAsync("1 base");
+            await member.PutAsync("key", "value");
+            await WaitForAsync("(revision 2,");
+        }
+
+        var since = (await SucceedAsync("archive", "changes", "key")).Split(' ')[0];
+        using var errors = new StringWriter();
+        using var console = new Terminal(Stream.Null, TextWriter.Null, errors) { Clock = new SkippingClock() };
+
+        var exitCode = await Program.RunAsync("netcdctl", ["archive", "changes", "b", "--since", since, .. Backup], console, S3.Variables);
+
+        Assert.Equal(1, exitCode);
+        Assert.Contains("The backup lacks the changes after ", errors.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_diff_shows_a_lease_or_TTL_that_came_or_went_and_refuses_an_unknown_key_and_an_unclear_API()
     {
         using var member = await StartAsync(NetcdProgram, new ServerOptions { DataDir = Folder.Child("data") });
@@ -111,5 +131,19 @@ public sealed class CoverageTests : ContinuousBackupTest
         await member.RunAsync("snapshot", "save", Folder.Child("saved.db"));
 
         Assert.Equal(expected, await member.RunAsync("export", "/app", "--snapshot", Folder.Child("saved.db"), "--revision", "41"));
+    }
+
+    /// <summary>Begins ten seconds from now, and passes each wait at once.</summary>
+    private sealed class SkippingClock : TimeProvider
+    {
+        private TimeSpan _skipped = TimeSpan.FromSeconds(10);
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + _skipped;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            _skipped += dueTime;
+            return base.CreateTimer(callback, state, TimeSpan.Zero, period);
+        }
     }
 }

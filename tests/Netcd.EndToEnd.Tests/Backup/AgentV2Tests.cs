@@ -28,6 +28,18 @@ public sealed class AgentV2Tests
         Assert.Equal(fails ? 1 : 0, await site.ReadMetricAsync("netcd_backup_lacks_v2_keys"));
         if (fails)
         {
+            string[][] questions =
+            [
+                ["undo", "/service", "--revision", "1"], ["diff", "/service", "--revision", "1"], ["archive", "changes", "/service"],
+                ["archive", "changes", "/service", "--api", "2"], ["export", "/service", "--revision", "1", "--api", "2"],
+            ];
+            foreach (var question in questions)
+            {
+                var refusal = await Record.ExceptionAsync(() => site.NetcdctlAsync(question));
+                Assert.Contains("says nothing of v2 keys", refusal?.Message, StringComparison.Ordinal);
+            }
+
+            await site.NetcdctlAsync("archive", "changes", "/service", "--api", "3");
             var copy = $"{cluster.Folder}/copy";
             string[] save = ["backup", "--data-dir", cluster.Members[0].Options.DataDir, "--backup-dir", copy];
             Assert.Equal(0, (await ChildProcess.RunAsync(TestServers.Netcdctl, save, new Dictionary<string, string>())).Status);

@@ -49,7 +49,9 @@ internal sealed class ArchiveVerifyCommand(Invocation call, ArchiveSession sessi
             }
             else if (span.Bases.Count > 0)
             {
-                span.Bases.ToList().ForEach(name => Record(name, name == timeline[^1].Bases[^1] ? span.Damage : null));
+                // The damage of an earlier span may only mean that this reader lacks the key of the next.
+                var newest = session.AllTimelines.Single(one => one.Key == span.Chain.TimelineId).Last();
+                span.Bases.ToList().ForEach(name => Record(name, name == newest ? span.Damage : null));
                 var restored = $"{Pluralizer.Of(span.Bases.Count, "base", "bases")} and {Pluralizer.Of(writes, "write", "writes")}";
                 ArchiveCommands.Print(
                     call, new IntactPeriod(span, span.First, span.Last, span.Bases.Count), isAfterGap: position > 0,

@@ -126,6 +126,8 @@ internal sealed record BackupState(
                     : last.HasFailed ? $"The last verification has failed: {last.Fault}"
                     : $"The last verification was {AgeOf(last.Time)}",
                 Spans[^1].IsByAgent ? "Check the agent's log, or run \"netcdctl archive verify\"."
+                    : Verification is { HasFailed: true }
+                        ? "Bring back an intact version of the object and run \"netcdctl archive verify\", or wait until it has expired."
                     : "Run \"netcdctl archive verify\" every day.",
                 Alert.NetcdBackupUnverified);
         }

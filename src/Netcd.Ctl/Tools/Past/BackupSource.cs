@@ -86,13 +86,14 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
 
     public override StoreNode? ReadV2(byte[] key)
     {
+        var node = State.FindV2(key);
         NoteCoverage(EtcdApi.V2);
-        return State.FindV2(key);
+        return node;
     }
 
     public override IReadOnlyList<EtcdApi> ListApis(V3KeyRange range) =>
     [
-        .. State.FindV2(V2KeyOf(range)) is { } node && (!node.Path.Equals(KeySpaces.Client) || node.Children.Any())
+        .. Coverage.HasV2 && State.FindV2(V2KeyOf(range)) is { } node && (!node.Path.Equals(KeySpaces.Client) || node.Children.Any())
             ? [EtcdApi.V2]
             : (EtcdApi[])[],
         .. Count(range) > 0 ? [EtcdApi.V3] : (EtcdApi[])[],
@@ -181,7 +182,7 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
         }
         finally
         {
-            NoteCoverage(request.Api); // After a long list, and after the wait for the writer.
+            NoteCoverage(Coverage.HasV2 ? request.Api : EtcdApi.V3); // After a long list, and after the wait for the writer.
         }
 
         bool List(ReplayedChange replayed)

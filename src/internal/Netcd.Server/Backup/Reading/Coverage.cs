@@ -9,6 +9,14 @@ namespace Netcd.Server.Backup.Reading;
 /// <param name="Older">The ID of the timeline before it; null if there is none.</param>
 public sealed record Coverage(IReadOnlyList<ArchiveSpan> Spans, ArchivePoint End, bool IsCurrent, string? Older)
 {
+    internal const string WithoutV2 = "An agent has written this backup, so it says nothing of v2 keys. For v3 keys, give --api 3.";
+
+    /// <summary>An agent backs up only v3.</summary>
+    public bool HasV2 => !Spans[0].IsByAgent;
+
+    /// <summary>Whether the agent has reported that etcd has v2 keys.</summary>
+    internal bool LacksV2Keys { get; init; }
+
     public string TimelineId => Spans[0].Chain.TimelineId;
 
     public ArchivePoint Start => Spans[0].First;

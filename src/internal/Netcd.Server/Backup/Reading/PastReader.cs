@@ -55,13 +55,16 @@ public sealed class PastReader(TimelineList timelines, TimelineChoice choice, st
         KeyRange? range, byte[]? v2Key, (DateTimeOffset? Since, DateTimeOffset? Until) period, Func<ReplayedChange, bool> list)
     {
         var (since, until) = period;
+        var now = DateTimeOffset.FromUnixTimeMilliseconds(timelines.Archive.NowMs);
         var hasEnd = ((until ?? since) is not { } time || WaitFor(time, cluster: null)) && (until is not null || Coverage.IsCurrent);
-        var end = new PointInTime { Time = until, MayBeEarly = true };
-        var count = 0;
-        foreach (var span in Coverage.Spans.Where(span => !(span.Last.Time < since) && !end.IsBefore(span.First)))
+        var count = List();
+
+        // A period without an end lasts until now. A writer that has just died still counts as running, so it has to vouch for that.
+        if (count == 0 && hasEnd && period is (not null, null) && !Coverage.ListLacks(since, until).Any())
         {
-            using var state = Replay(span, end with { Time = (since ?? DateTimeOffset.UnixEpoch).AddMilliseconds(-1) });
-            count += state.ReadChanges(range, v2Key, state.Point.Revision, end).Count(list);
+            var listed = Coverage.End.Id;
+            hasEnd = WaitFor(now, cluster: null);
+            count = Coverage.End.Id == listed ? 0 : List();
         }
 
         var lacks = Coverage.ListLacks(since, until).ToList();
@@ -70,9 +73,27 @@ public sealed class PastReader(TimelineList timelines, TimelineChoice choice, st
             lacks.Add($"The backup lacks the changes after {Coverage.End}. For those before, give --until {Coverage.End.TimeText}.");
         }
 
+        if (v2Key is not null && Coverage.LacksV2Keys)
+        {
+            lacks.Add(Coverage.WithoutV2);
+        }
+
         return lacks is [] || (count > 0 && (hasEnd || period is (null, null)))
             ? lacks
             : throw new ArchiveException(string.Join(' ', lacks));
+
+        int List()
+        {
+            var (end, changes) = (new PointInTime { Time = until, MayBeEarly = true }, 0);
+            var ofV2 = Coverage.HasV2 ? v2Key : range is null ? throw new ArchiveException(Coverage.WithoutV2) : null;
+            foreach (var span in Coverage.Spans.Where(span => !(span.Last.Time < since) && !end.IsBefore(span.First)))
+            {
+                using var state = Replay(span, end with { Time = (since ?? DateTimeOffset.UnixEpoch).AddMilliseconds(-1) });
+                changes += state.ReadChanges(range, ofV2, state.Point.Revision, end).Count(list);
+            }
+
+            return changes;
+        }
     }
 
     private static Coverage Cover(TimelineList timelines, TimelineChoice choice)
@@ -84,10 +105,14 @@ public sealed class PastReader(TimelineList timelines, TimelineChoice choice, st
             return new(spans, last.Last, IsCurrent: false, Older: null);
         }
 
-        var end = last.VouchedEnd(Heartbeat.Read(timelines.Archive, last));
+        var heartbeat = Heartbeat.Read(timelines.Archive, last);
+        var end = last.VouchedEnd(heartbeat);
         return new(
             spans, end, IsCurrent: last.Damage is null && timelines.Archive.NowMs - end.TimeMs <= Heartbeat.SilenceMax.TotalMilliseconds,
-            Older: timelines.All.Select(static one => one.Key).TakeWhile(id => id != last.Chain.TimelineId).LastOrDefault());
+            Older: timelines.All.Select(static one => one.Key).TakeWhile(id => id != last.Chain.TimelineId).LastOrDefault())
+        {
+            LacksV2Keys = heartbeat is { LacksV2Keys: true },
+        };
     }
 
     /// <summary>Returns whether the backup has all writes until a time. An idle cluster's shows that by its next heartbeat.</summary>

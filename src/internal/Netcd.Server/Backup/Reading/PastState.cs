@@ -32,7 +32,10 @@ public sealed class PastState(TimelineList timelines, Coverage coverage, Archive
     public bool IsLatest => !asked.IsChosen && span.KeptAs is null;
 
     /// <summary>Returns a v2 key or directory; null if it does not exist.</summary>
-    public StoreNode? FindV2(ReadOnlySpan<byte> key) => replay.V2Store.Peek(KeySpaces.Client.Append(KeyPath.Parse(key).Span));
+    /// <exception cref="ArchiveException">The backup says nothing of v2.</exception>
+    public StoreNode? FindV2(ReadOnlySpan<byte> key) => coverage.HasV2
+        ? replay.V2Store.Peek(KeySpaces.Client.Append(KeyPath.Parse(key).Span))
+        : throw new ArchiveException(Coverage.WithoutV2);
 
     /// <summary>Reads v3 keys in order, a page at a time. Their values stay on disk.</summary>
     /// <param name="range">The keys.</param>

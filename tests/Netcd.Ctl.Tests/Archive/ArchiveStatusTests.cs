@@ -106,7 +106,9 @@ public sealed class ArchiveStatusTests : ContinuousBackupTest
             await WaitForAsync("1 base");
         }
 
-        await File.WriteAllTextAsync(Files("parts")[0], "damaged");
+        var part = Files("parts")[0];
+        File.Copy(part, Folder.Child("intact"));
+        await File.WriteAllTextAsync(part, "damaged");
         Assert.Equal(5, (await RunAsync("archive", "verify")).ExitCode);
         using var member = await StartAsync(NetcdProgram, options);
         await WaitForAsync("2 bases");
@@ -116,6 +118,11 @@ public sealed class ArchiveStatusTests : ContinuousBackupTest
         Assert.Single(Files("readings"));
         var doctor = await Netcdctl.RunAsync("netcdctl", ["--endpoints", member.Url, "doctor"], input: "", S3.Variables);
         Assert.Contains("The backup has lost or damaged objects", doctor.Output, StringComparison.Ordinal);
+
+        await AssertFailsAsync("Bring back an intact version", "status");
+        File.Move(Folder.Child("intact"), part, overwrite: true);
+        await SucceedAsync("archive", "verify");
+        await SucceedAsync("archive", "status");
     }
 
     [Fact]

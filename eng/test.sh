@@ -27,7 +27,7 @@ compile() {
 # From the root, dotnet format would follow the links in artifacts.
 check_format() {
     for folder in src tests bench samples; do
-        nice dotnet format whitespace "$folder" --folder --verify-no-changes || return 1
+        nice -n 19 dotnet format whitespace "$folder" --folder --verify-no-changes || return 1
     done
 }
 
@@ -75,7 +75,7 @@ else
     wait "$root" "$etcd35" || true # Without them, the tests that need them fail and say so.
     step packaged
     # The compilers leave no core idle, but the tests of servers do while they wait.
-    { check_format && nice eng/lint.sh; } &
+    { check_format && nice -n 19 eng/lint.sh; } &
     linting=$!
     export NETCD_PROGRAM="$PWD/artifacts/native/$target/netcd" NETCDCTL_PROGRAM="$PWD/artifacts/native/$target/netcdctl"
     # This limits the clusters: four test hosts run at once, each with at most one test per core.

@@ -51,6 +51,8 @@ public sealed class LogTests
             DataDir = directory.Child("data"),
             Extra = ["--log-outputs", log, "--audit-log", audit],
         });
+        // The member may serve its first request before that line is written, which would then go into the new file.
+        await Poll.UntilAsync("it has logged its start", () => File.ReadAllText(log).Contains("ready to serve", StringComparison.Ordinal));
         File.Move(log, log + ".1");
         File.Move(audit, audit + ".1");
 

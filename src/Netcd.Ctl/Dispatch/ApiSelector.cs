@@ -106,7 +106,8 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
     private EtcdApi? FindApiOfSyntax(Line line) =>
         HasGlobalFlagOfV3(line) || line.Flags.Exists(flag => !IsOfV2(flag, line) && IsIn(line.V3Flags, flag)) ? EtcdApi.V3
         : line.Words is ["member", "add" or "update", _, _] || line.Flags.Exists(flag => IsV2Only(flag, line)) ? EtcdApi.V2
-        : line.Words is ["get", ..] && line.Flags.Exists(static flag => flag.Name is "backup-url" or "at" or "revision") ? EtcdApi.V3
+        : line.Words is ["get", ..] && line.Flags.Exists(static flag =>
+            flag.Name is "backup-url" or "at" or "revision" or "v2-index" or "kept" or "history") ? EtcdApi.V3
         : null;
 
     private bool HasGlobalFlagOfV3(Line line) => line.Flags.Exists(flag => !IsOfV2(flag, line) && IsIn(v3Root.Flags, flag));

@@ -22,12 +22,18 @@ public sealed class EncodedValue
 
     private readonly ReadOnlyMemory<byte> _value;
     private readonly ProtobufNode? _envelope;
+    private readonly bool _isFramed;
+    private readonly string? _frameProblem;
 
     public EncodedValue(ReadOnlyMemory<byte> value)
     {
-        _value = value;
-        _envelope = value.Span.StartsWith(Magic) ? new ProtobufNode(value[Magic.Length..]) : null;
+        _isFramed = CompressionFrame.IsFrame(value.Span);
+        _value = _isFramed ? CompressionFrame.Unpack(value, out _frameProblem) : value;
+        _envelope = _value.Span.StartsWith(Magic) ? new ProtobufNode(_value[Magic.Length..]) : null;
     }
+
+    /// <summary>The value without the API server's compression.</summary>
+    public ReadOnlyMemory<byte> Content => _value;
 
     /// <summary>The fields, which are read on demand. It has none if the value is unreadable.</summary>
     public ObjectNode Root => field ??= ReadRoot();
@@ -36,12 +42,10 @@ public sealed class EncodedValue
     public string ApiVersion => (_envelope is null ? Root["apiVersion"] : _envelope[TypeField]?[1])?.Text ?? "";
 
     /// <summary>The provider and the key, such as <c>aesgcm:v1:key1</c>, which stand in clear text before an encrypted value.</summary>
-    public string? EncryptionKey => _value.Span.StartsWith("k8s:enc:"u8)
-        ? string.Join(':', Encoding.UTF8.GetString(_value.Span[..Math.Min(_value.Length, HeaderBytesMax)]).Split(':')[2..].Take(3))
-        : null;
+    public string? EncryptionKey => EncryptionKeyOf(_value.Span);
 
     /// <summary>Whether it begins as only the values of an API server do.</summary>
-    public bool HasMark => _envelope is not null || EncryptionKey is not null;
+    public bool HasMark => _isFramed || _envelope is not null || EncryptionKey is not null;
 
     private static ReadOnlySpan<byte> Magic => "k8s\0"u8;
 
@@ -59,7 +63,12 @@ public sealed class EncodedValue
     /// <summary>Whether an API server would begin its JSON so. If that text is damaged, it may still be a Secret.</summary>
     private bool BeginsAsJsonObject => _value.Span.StartsWith("{\"kind\":\""u8) || _value.Span.StartsWith("{\"apiVersion\":\""u8);
 
-    /// <summary>Returns the value with another <see cref="Root"/>. CBOR becomes JSON, which every API server reads.</summary>
+    /// <inheritdoc cref="EncryptionKey"/>
+    public static string? EncryptionKeyOf(ReadOnlySpan<byte> value) => value.StartsWith("k8s:enc:"u8)
+        ? string.Join(':', Encoding.UTF8.GetString(value[..Math.Min(value.Length, HeaderBytesMax)]).Split(':')[2..].Take(3))
+        : null;
+
+    /// <summary>Returns the value with another <see cref="Root"/>. It is uncompressed, and JSON in place of CBOR.</summary>
     public byte[] With(ObjectNode root)
     {
         ArgumentNullException.ThrowIfNull(root);
@@ -70,7 +79,9 @@ public sealed class EncodedValue
     /// <param name="problem">Says why an object cannot be shown, such as "compressed with gzip"; null if there is no problem.</param>
     public KubernetesObject? Decode(out string? problem)
     {
-        problem = EncryptionKey is { } key ? $"encrypted at rest with {key}" : Compression is { } way ? $"compressed with {way}" : null;
+        problem = EncryptionKey is { } key ? $"encrypted at rest with {key}"
+            : Compression is { } way ? $"compressed with {way}"
+            : _frameProblem;
         try
         {
             return problem is not null ? null : _envelope is not null ? DecodeProtobuf() : DecodeJson(new DecodeBudget());

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Tests.Undo.Kubernetes;
 using Netcd.Ctl.Tools.Past;
+using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Ctl.Tools.Undo.Kubernetes;
 using Netcd.TestKit.Files;
 using Netcd.TestKit.Fixtures;
@@ -176,11 +177,11 @@ public sealed class UndoSourceTests : IDisposable
     public async Task A_snapshot_is_searched_for_an_API_server_in_one_pass_however_deep_the_key_lies()
     {
         await _cluster.StartAsync(SourceKind.Cluster);
-        await Member.PutAsync($"/{Registry.Marker}", "outer");
-        await Member.PutAsync($"/a/{Registry.Marker}", new string('x', 100_000));
+        await Member.PutAsync($"/{RegistryKeys.Marker}", "outer");
+        await Member.PutAsync($"/a/{RegistryKeys.Marker}", new string('x', 100_000));
         await _cluster.SaveSnapshotAsync();
-        await Member.DeleteAsync($"/{Registry.Marker}");
-        await Member.DeleteAsync($"/a/{Registry.Marker}");
+        await Member.DeleteAsync($"/{RegistryKeys.Marker}");
+        await Member.DeleteAsync($"/a/{RegistryKeys.Marker}");
 
         var shallow = await FindAsync("/a/key");
         var deep = await FindAsync("/a/b/c/d/e/f/key");

@@ -1,7 +1,5 @@
-using System.Globalization;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
-using Netcd.GoText;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Repair;
 
@@ -10,18 +8,15 @@ namespace Netcd.Ctl.Tools.Archive;
 /// <summary>The flags that name a continuous backup, and a point in time in it.</summary>
 internal static class ArchiveFlags
 {
-    private static readonly string[] TimeFormats =
-    [
-        .. from separator in new[] { "'T'", " " }
-           from time in new[] { "HH:mm:ss.FFFFFFF", "HH:mm" }
-           from zone in new[] { "'Z'", "zzz" }
-           select $"yyyy-MM-dd{separator}{time}{zone}",
-    ];
+    private static readonly (string Flag, string Variable)[] Variables =
+        [("backup-url", "NETCDCTL_BACKUP_URL"), ("backup-key-file", "NETCDCTL_BACKUP_KEY_FILE")];
 
     public static IReadOnlyList<CommandFlag> Source { get; } =
     [
-        new(FlagKind.Text, "backup-url", "the directory, s3://bucket/prefix or azblob://container/prefix of a continuous backup"),
-        new(FlagKind.Text, "backup-key-file", "the `file` with its key, if it is encrypted"),
+        new(
+            FlagKind.Text, "backup-url",
+            "the directory, s3://bucket/prefix or azblob://container/prefix of a continuous backup (default: NETCDCTL_BACKUP_URL)"),
+        new(FlagKind.Text, "backup-key-file", "the `file` with its key, if it is encrypted (default: NETCDCTL_BACKUP_KEY_FILE)"),
         new(FlagKind.Text, "history", "the timeline to use if there are several; archive list shows each as \"history ID\""),
         new(FlagKind.Switch, "include-deleted", "also read what was deleted from a bucket or container that keeps versions"),
     ];
@@ -30,7 +25,7 @@ internal static class ArchiveFlags
 
     public static IReadOnlyList<CommandFlag> PointInTime { get; } =
     [
-        new(FlagKind.Text, "at", "the point in time, such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago"),
+        new(FlagKind.Text, "at", $"the point in time, such as {TimeArgument.Forms}"),
         new(FlagKind.Unsigned, "revision", "the point in time, as a v3 revision"),
         new(FlagKind.Unsigned, "v2-index", "the point in time, as a v2 index"),
     ];
@@ -42,7 +37,7 @@ internal static class ArchiveFlags
         ? throw CommandException.Usage("give only one of --at, --revision and --v2-index")
         : new PointInTime
         {
-            Time = TimeOf(call, "at"),
+            Time = TimeArgument.Of(call, "at"),
             Revision = RevisionOf(call, "revision"),
             V2Index = call.Flags.Has("v2-index") ? call.Flags.Unsigned("v2-index") : null,
         };
@@ -50,24 +45,17 @@ internal static class ArchiveFlags
     public static long? RevisionOf(Invocation call, string flag) =>
         call.Flags.Has(flag) ? (long)Math.Min(call.Flags.Unsigned(flag), long.MaxValue) : null;
 
-    /// <summary>
-    /// Parses a time, which must have a zone: a guess would restore another point in time. Null if the flag is not given.
-    /// </summary>
-    public static DateTimeOffset? TimeOf(Invocation call, string flag)
+    /// <summary>Sets the flags that name the backup from their variables, unless they are given. Call it once a backup is meant.</summary>
+    public static void ApplyVariables(Invocation call)
     {
-        if (!call.Flags.Has(flag))
+        foreach (var (name, variable) in Variables)
         {
-            return null;
+            var hasUse = name == "backup-url" || call.Flags.Has("backup-url");
+            if (hasUse && !call.Flags.Has(name) && call.Variable(variable) is { Length: > 0 } value && call.Flags.Find(name) is { } flag)
+            {
+                call.Flags.Set(flag, name, value);
+            }
         }
-
-        var (text, now) = (call.Flags.Text(flag).Trim(), call.Clock.GetUtcNow());
-        return GoDuration.TryParse(text, out var ago) ? now - ago.Duration()
-            : !DateTimeOffset.TryParseExact(
-                text.ToUpperInvariant(), TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-                ? throw CommandException.Usage(
-                    $"--{flag} must be a time with a zone, such as 2026-03-01T12:00:00Z or 2026-03-01T13:00+01:00, or 10m")
-            : time > now.AddMinutes(1) ? throw CommandException.Usage($"--{flag} is in the future. Check its zone")
-            : time;
     }
 
     /// <summary>Repeats the flags that name the backup, for a command that a message advises.</summary>

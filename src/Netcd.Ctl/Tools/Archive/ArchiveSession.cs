@@ -51,9 +51,10 @@ internal sealed class ArchiveSession : IDisposable
     /// <summary>Runs a command on the backup that the flags name, and reports what cannot be read as its error.</summary>
     public static async Task<int> RunAsync(Invocation call, Func<ArchiveSession, Task<int>> run)
     {
+        ArchiveFlags.ApplyVariables(call);
         var url = call.Flags.Text("backup-url") is { Length: > 0 } text
             ? text
-            : throw CommandException.Usage("--backup-url is missing: the value that the members have");
+            : throw CommandException.Usage("--backup-url is missing: the value that the members have. Give it, or set NETCDCTL_BACKUP_URL");
         if (IncludesDeleted(call) && !ObjectStores.IsBucket(url))
         {
             throw CommandException.Usage("--include-deleted needs an s3:// or azblob:// URL: a directory keeps no versions");

@@ -29,6 +29,7 @@ internal static class DoctorCommand
     private static async Task<int> RunAsync(Invocation call)
     {
         var key = call.Arguments.Count > 0 ? V2KeyInvocation.KeyOf(call) : null;
+        ArchiveFlags.ApplyVariables(call);
         var options = V2Session.OptionsOf(call);
         List<Finding> findings = [.. CertificateDiagnosis.CheckClient(options)];
         var (seeds, unreachable) = await ProbeEndpointsAsync(options);

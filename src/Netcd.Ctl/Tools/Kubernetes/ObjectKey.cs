@@ -15,6 +15,7 @@ internal readonly record struct ObjectKey(string Resource, string Namespace, str
     public const string Volumes = "persistentvolumes";
     public const string StatefulSets = "statefulsets";
     public const string Definitions = "apiextensions.k8s.io/customresourcedefinitions";
+    public const string ApiServices = "apiregistration.k8s.io/apiservices";
 
     /// <summary>Begins each resource that OpenShift's own API server stores, as if its prefix were a group.</summary>
     public const string OpenShift = "openshift.io/";
@@ -39,8 +40,14 @@ internal readonly record struct ObjectKey(string Resource, string Namespace, str
 
     public bool IsOfOpenShift => Resource.StartsWith(OpenShift, StringComparison.Ordinal);
 
-    /// <summary>Whether a resource definition or an aggregated API server defines it. Only a group's name has a dot.</summary>
-    public bool IsCustom => Resource.Contains('.', StringComparison.Ordinal) && !IsOfOpenShift;
+    /// <summary>Whether the key has the name of its API group, which alone has a dot.</summary>
+    public bool HasGroup => Resource.Contains('.', StringComparison.Ordinal) && !IsOfOpenShift;
+
+    /// <summary>Whether a resource definition or an aggregated API server defines it.</summary>
+    public bool IsCustom => HasGroup && Resource is not (Definitions or ApiServices);
+
+    /// <summary>Whether it is one of the API server's own records, which it does not serve.</summary>
+    public bool IsInternal => Resource is "ranges" or "masterleases" or "peerserverleases";
 
     /// <summary>Whether it makes containers run.</summary>
     public bool IsWorkload =>
@@ -56,8 +63,13 @@ internal readonly record struct ObjectKey(string Resource, string Namespace, str
     /// <summary>Such as <c>deployments/web</c>.</summary>
     public string KindAndName => $"{Kind}/{Name}";
 
+    /// <summary>Such as <c>deployments/web in prod</c>, which <c>--only</c> takes too.</summary>
+    public string FullName => Namespace == "" ? KindAndName : $"{KindAndName} in {Namespace}";
+
     /// <summary>The resource definition of a custom resource.</summary>
     public ObjectKey Definition => new(Definitions, "", Kind);
+
+    public static ObjectKey OfNamespace(string name) => new(Namespaces, Namespace: "", name);
 
     /// <summary>The reverse of <see cref="Kind"/>.</summary>
     public static string ResourceOf(string kind) =>

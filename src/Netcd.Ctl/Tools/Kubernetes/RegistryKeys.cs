@@ -10,6 +10,11 @@ namespace Netcd.Ctl.Tools.Kubernetes;
 /// <param name="prefix">The API server's prefix, with a slash at its end.</param>
 internal sealed class RegistryKeys(string prefix)
 {
+    public const string DefaultPrefix = "/registry/";
+
+    /// <summary>Every API server has this key below its prefix, and refuses to delete it.</summary>
+    public const string Marker = "namespaces/kube-system";
+
     /// <summary>The prefix of Kubernetes' API server on OpenShift.</summary>
     public const string PrefixOnOpenShift = "/kubernetes.io/";
 
@@ -49,12 +54,12 @@ internal sealed class RegistryKeys(string prefix)
     public KeySelection Select(Func<ObjectKey, bool> isWanted) => new(Range, key => Decode(key) is { } decoded && isWanted(decoded));
 
     public KeySelection Select(IReadOnlyList<ObjectKey> keys) =>
-        keys is [var one] ? KeySelection.Of(new V3KeyRange(Encode(one), ByteString.Empty)) : Select(keys.ToHashSet().Contains);
+        keys is [var one] ? KeySelection.Of(new V3KeyRange(Encode(one), ByteString.Empty)) : KeySelection.Of(keys.Select(Encode));
 
-    /// <summary>Selects a namespace and its objects, without those that change all the time.</summary>
-    public KeySelection SelectNamespace(ObjectKey space)
+    /// <summary>Selects a namespace and its objects, with or without those that change all the time.</summary>
+    public KeySelection SelectNamespace(ObjectKey space, bool withEphemeral)
     {
-        var all = Select(key => key == space || (key.Namespace == space.Name && !key.IsEphemeral));
+        var all = Select(key => key == space || (key.Namespace == space.Name && (withEphemeral || !key.IsEphemeral)));
         var name = ArgumentBytes.Encode($"/{space.Name}");
         return all with { Filter = key => key.IndexOf(name) >= 0 && all.Contains(key), Seek = Seek }; // The first test allocates nothing.
 
@@ -71,6 +76,14 @@ internal sealed class RegistryKeys(string prefix)
                 ? start
                 : V3KeyRange.Prefix(Encode(new(other.Resource, Namespace: "", Name: ""))).End;
         }
+    }
+
+    /// <summary>Returns the resource definitions that any of the sources has.</summary>
+    public async Task<List<StoredObject>> ReadDefinitionsAsync(IAsyncEnumerable<PastSource> sources)
+    {
+        var keys = Select(static _ => true) with { Range = V3KeyRange.Prefix(Encode(new(ObjectKey.Definitions, Namespace: "", Name: ""))) };
+        return await sources.SelectMany(async (PastSource source, CancellationToken _) => await ReadAsync(source, keys))
+            .DistinctBy(static definition => definition.Key).ToListAsync();
     }
 
     public async Task<IEnumerable<StoredObject>> ReadAsync(PastSource source, KeySelection keys) =>

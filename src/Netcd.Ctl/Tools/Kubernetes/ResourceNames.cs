@@ -5,10 +5,11 @@ namespace Netcd.Ctl.Tools.Kubernetes;
 /// <summary>Resolves a kind as kubectl accepts it: plural, singular or short, in any case, with or without its API group.</summary>
 internal static class ResourceNames
 {
-    /// <summary>The namespace, and the built-in resources that it can contain: the group, the plural, and the other names.</summary>
-    private static readonly (string Group, string[] Names)[] BuiltIn =
+    private const string Admission = "admissionregistration.k8s.io";
+
+    /// <summary>The built-in resources that a namespace can contain: the group, the plural, and the other names.</summary>
+    private static readonly (string Group, string[] Names)[] Namespaced =
     [
-        ("", ["namespaces", "namespace", "ns"]),
         ("", ["configmaps", "configmap", "cm"]),
         ("", ["endpoints", "ep"]),
         ("", ["events", "event", "ev"]),
@@ -41,28 +42,70 @@ internal static class ResourceNames
         ("storage.k8s.io", ["csistoragecapacities", "csistoragecapacity"]),
     ];
 
-    /// <summary>Returns the <see cref="ObjectKey.Resource"/> of a kind. An unknown kind is taken as a plural.</summary>
+    private static readonly (string Group, string[] Names)[] ClusterScoped =
+    [
+        ("", ["namespaces", "namespace", "ns"]),
+        ("", ["nodes", "node", "no"]),
+        ("", ["persistentvolumes", "persistentvolume", "pv"]),
+        (Admission, ["mutatingadmissionpolicies", "mutatingadmissionpolicy"]),
+        (Admission, ["mutatingadmissionpolicybindings", "mutatingadmissionpolicybinding"]),
+        (Admission, ["mutatingwebhookconfigurations", "mutatingwebhookconfiguration"]),
+        (Admission, ["validatingadmissionpolicies", "validatingadmissionpolicy"]),
+        (Admission, ["validatingadmissionpolicybindings", "validatingadmissionpolicybinding"]),
+        (Admission, ["validatingwebhookconfigurations", "validatingwebhookconfiguration"]),
+        ("apiextensions.k8s.io", ["customresourcedefinitions", "customresourcedefinition", "crd", "crds"]),
+        ("apiregistration.k8s.io", ["apiservices", "apiservice"]),
+        ("certificates.k8s.io", ["certificatesigningrequests", "certificatesigningrequest", "csr"]),
+        ("certificates.k8s.io", ["clustertrustbundles", "clustertrustbundle"]),
+        ("flowcontrol.apiserver.k8s.io", ["flowschemas", "flowschema"]),
+        ("flowcontrol.apiserver.k8s.io", ["prioritylevelconfigurations", "prioritylevelconfiguration"]),
+        ("networking.k8s.io", ["ingressclasses", "ingressclass"]),
+        ("networking.k8s.io", ["ipaddresses", "ipaddress", "ip"]),
+        ("networking.k8s.io", ["servicecidrs", "servicecidr"]),
+        ("node.k8s.io", ["runtimeclasses", "runtimeclass"]),
+        ("rbac.authorization.k8s.io", ["clusterrolebindings", "clusterrolebinding"]),
+        ("rbac.authorization.k8s.io", ["clusterroles", "clusterrole"]),
+        ("resource.k8s.io", ["deviceclasses", "deviceclass"]),
+        ("resource.k8s.io", ["resourceslices", "resourceslice"]),
+        ("scheduling.k8s.io", ["priorityclasses", "priorityclass", "pc"]),
+        ("storage.k8s.io", ["csidrivers", "csidriver"]),
+        ("storage.k8s.io", ["csinodes", "csinode"]),
+        ("storage.k8s.io", ["storageclasses", "storageclass", "sc"]),
+        ("storage.k8s.io", ["volumeattachments", "volumeattachment"]),
+        ("storage.k8s.io", ["volumeattributesclasses", "volumeattributesclass", "vac"]),
+    ];
+
+    /// <summary>Returns null if Kubernetes itself has no such kind.</summary>
+    public static Resource? FindBuiltIn(string kind)
+    {
+        return Find(Namespaced, isNamespaced: true) ?? Find(ClusterScoped, isNamespaced: false);
+
+        Resource? Find((string Group, string[] Names)[] resources, bool isNamespaced) =>
+            Array.Find(resources, one => Matches(kind, one.Group, one.Names)) is (var group, [var plural, ..])
+                ? new(
+                    $"{group}/{plural}" is ObjectKey.Definitions or ObjectKey.ApiServices ? $"{group}/{plural}" : ObjectKey.ResourceOf(plural),
+                    isNamespaced)
+                : null;
+    }
+
+    /// <summary>For any other kind. One that has no definition is taken as a plural.</summary>
     /// <exception cref="CommandException">Several resource definitions have that name.</exception>
-    public static async Task<string> ResolveAsync(string typed, RegistryKeys keys, Func<Task<List<StoredObject>>> listDefinitions)
+    public static Resource FindCustom(string typed, RegistryKeys keys, List<StoredObject> allDefinitions)
     {
         var kind = typed.ToLowerInvariant();
-        if (Array.Find(BuiltIn, resource => Matches(kind, resource.Group, resource.Names)).Names is [var plural, ..])
-        {
-            return ObjectKey.ResourceOf(plural);
-        }
-
-        var definitions = (await listDefinitions()).Where(definition => Defines(definition, kind))
-            .Select(static definition => definition.Key.Name).ToList();
+        var definitions = allDefinitions.FindAll(definition => Defines(definition, kind));
+        var names = definitions.ConvertAll(static definition => definition.Key.Name);
         if (keys.IsOnOpenShift
             && ObjectKey.OfOpenShift.FirstOrDefault(one => Matches(kind, one.Group, one.Names)) is (var group, [var own, ..])
-            && !definitions.Contains($"{own}.{group}"))
+            && !names.Contains($"{own}.{group}"))
         {
-            return ObjectKey.OpenShift + own;
+            return new(ObjectKey.OpenShift + own, IsNamespaced: true);
         }
 
-        return definitions.Count > 1 && !definitions.Contains(kind)
-            ? throw CommandException.Usage(SingleLine.Escape($"--only {typed} is ambiguous. Give {string.Join(" or ", definitions)}"))
-            : ObjectKey.ResourceOf(definitions is [var only] ? only : kind);
+        return (definitions is [var only] ? only : definitions.Find(definition => definition.Key.Name == kind)) is { } found
+            ? new(ObjectKey.ResourceOf(found.Key.Name), found.Spec?["scope"]?.Text is { } scope ? scope != "Cluster" : null)
+            : definitions is [] ? new(ObjectKey.ResourceOf(kind), IsNamespaced: null)
+            : throw CommandException.Usage(SingleLine.Escape($"--only {typed} is ambiguous. Give {string.Join(" or ", names)}"));
     }
 
     /// <summary>The name of a definition is its plural, a dot and its group.</summary>
@@ -76,5 +119,10 @@ internal static class ResourceNames
 
     private static bool Matches(string kind, string group, IEnumerable<string?> names) =>
         kind.Split('.', count: 2) is [var name, .. var rest]
-        && (rest is [] || rest[0] == group) && names.Contains(name, StringComparer.OrdinalIgnoreCase);
+        && (rest is [] || rest[0].Equals(group, StringComparison.OrdinalIgnoreCase))
+        && names.Contains(name, StringComparer.OrdinalIgnoreCase);
+
+    /// <param name="Name">As <see cref="ObjectKey.Resource"/>.</param>
+    /// <param name="IsNamespaced">Null if nothing is known of the kind.</param>
+    public sealed record Resource(string Name, bool? IsNamespaced);
 }

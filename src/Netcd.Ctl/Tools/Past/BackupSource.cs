@@ -35,6 +35,9 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
 
     public PastState State => _state ?? throw new InvalidOperationException("The backup is at no point in time.");
 
+    /// <summary>Whether the cluster has said which timeline it writes. An etcd does not.</summary>
+    public bool KnowsOwnTimeline => _ownTimeline is not null;
+
     private PastReader Reader => field ??= session.OpenReader(_ownTimeline, ArchiveSession.ScratchFolder);
 
     public override async Task OpenAsync(Action<string>? note)
@@ -171,7 +174,7 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
     }
 
     /// <summary>Keys come and go within a period, so no point in time can decide the API. Unless one is asked for, it lists both.</summary>
-    public override Task<IReadOnlyList<string>> ListChangesAsync(PastRequest request, KeySelection keys, Action<PastChange> visit)
+    public override Task<IReadOnlyList<string>> ListChangesAsync(PastRequest request, KeySelection keys, Func<PastChange, bool> visit)
     {
         _state?.Dispose();
         _state = null;
@@ -185,16 +188,7 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
             NoteCoverage(Coverage.HasV2 ? request.Api : EtcdApi.V3); // After a long list, and after the wait for the writer.
         }
 
-        bool List(ReplayedChange replayed)
-        {
-            var change = ChangeOf(replayed, keys);
-            if (change is not null)
-            {
-                visit(change);
-            }
-
-            return change is not null;
-        }
+        bool List(ReplayedChange replayed) => ChangeOf(replayed, keys) is { } change && visit(change);
     }
 
     public override void Dispose() => _state?.Dispose();

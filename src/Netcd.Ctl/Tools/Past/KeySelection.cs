@@ -29,7 +29,8 @@ internal sealed record KeySelection(V3KeyRange Range, Func<ReadOnlySpan<byte>, b
     public static KeySelection Of(IEnumerable<ByteString> keys)
     {
         var names = keys.Distinct().Order(KeyOrder).ToArray();
-        return new(V3KeyRange.All, key => names.AsSpan().BinarySearch(new SoughtKey(key)) >= 0) { Names = names };
+        var range = names is [] ? V3KeyRange.All : new(names[0], ByteString.CopyFrom([.. names[^1].Span, 0]));
+        return new(range, key => names.AsSpan().BinarySearch(new SoughtKey(key)) >= 0) { Names = names };
     }
 
     public bool Contains(ReadOnlySpan<byte> key)

@@ -17,7 +17,8 @@ namespace Netcd.Ctl.Tools.Past;
 /// <param name="Period">That of <c>archive changes</c>.</param>
 internal sealed record PastRequest(Invocation Call, PointInTime Point, PointInTime Later, (DateTimeOffset?, DateTimeOffset?) Period)
 {
-    private static readonly string[] FlagsOfV3 = ["namespace", "manifests", "allow-conflicts", "to-snapshot"];
+    private static readonly string[] FlagsOfV3 =
+        ["namespace", "all-namespaces", "only", "selector", "manifests", "allow-conflicts", "to-snapshot"];
 
     /// <summary>Null if the source is to decide.</summary>
     public EtcdApi? Api { get; init; }
@@ -29,13 +30,29 @@ internal sealed record PastRequest(Invocation Call, PointInTime Point, PointInTi
     private string? BackupFlag =>
         ArchiveFlags.Source.Append(ArchiveFlags.Kept).Select(static flag => flag.Name).FirstOrDefault(Call.Flags.Has);
 
+    /// <summary>For a command that always reads the past. The variables name its source, unless a flag does.</summary>
     /// <exception cref="CommandException">The flags do not fit together.</exception>
     public static PastRequest Parse(Invocation call)
     {
+        if (!call.Flags.Has("snapshot"))
+        {
+            ArchiveFlags.ApplyVariables(call);
+        }
+
+        return ParseFlags(call);
+    }
+
+    /// <summary>For <c>get</c> and <c>export</c>, which read the present unless a flag asks for the past.</summary>
+    /// <inheritdoc cref="Parse" path="/exception"/>
+    public static PastRequest ParseOrPresent(Invocation call) => PastFlags.OfBackup.AreGiven(call) ? Parse(call) : ParseFlags(call);
+
+    private static PastRequest ParseFlags(Invocation call)
+    {
         var flags = call.Flags;
-        var (since, until) = (ArchiveFlags.TimeOf(call, "since"), ArchiveFlags.TimeOf(call, "until"));
-        var later = new PointInTime { Time = ArchiveFlags.TimeOf(call, "to-at"), Revision = ArchiveFlags.RevisionOf(call, "to-revision") };
-        var request = new PastRequest(call, ArchiveFlags.PointInTimeOf(call), later, (since, until));
+        var (since, until) = (TimeArgument.Of(call, "since"), TimeArgument.Of(call, "until"));
+        var point = ArchiveFlags.PointInTimeOf(call);
+        var later = new PointInTime { Time = TimeArgument.Of(call, "to-at"), Revision = ArchiveFlags.RevisionOf(call, "to-revision") };
+        var request = new PastRequest(call, point, later, (since, until));
         var ofBackup = request.BackupFlag;
         var ofV3 = Array.Find(FlagsOfV3, flag => flags.Has(flag) && flags.Text(flag) != "false");
         var files = Array.FindAll(["snapshot", "to-snapshot"], flags.Has);
@@ -44,9 +61,9 @@ internal sealed record PastRequest(Invocation Call, PointInTime Point, PointInTi
             : files is [] && flags.Has("skip-hash-check") && flags.Switch("skip-hash-check") ? "--skip-hash-check needs --snapshot"
             : call.Api == EtcdApi.V2 && ofBackup is null ? "--backup-url is missing: only a continuous backup has old v2 keys"
             : call.Api == EtcdApi.V2 && ofV3 is not null ? $"--{ofV3} cannot be combined with --api v2"
-            : flags.Has("only") && !flags.Has("namespace") ? "--only needs --namespace"
             : later is { Time: not null, Revision: not null } ? "give only one of --to-at and --to-revision"
-            : (since ?? until) is not null && ofBackup is null ? "--since and --until need --backup-url: only a continuous backup has times"
+            : (since ?? until) is not null && ofBackup is null
+                ? "--since and --until need --backup-url or NETCDCTL_BACKUP_URL: only a continuous backup has times"
             : until < since ? "--until is before --since"
             : null;
         return problem is not null

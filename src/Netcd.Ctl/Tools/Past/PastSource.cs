@@ -124,10 +124,11 @@ internal abstract class PastSource : IDisposable
     }
 
     /// <summary>Visits the changes that a request asks for. Returns a sentence for each part of its period that is missing.</summary>
+    /// <remarks>The visitor returns whether a change is a part of the answer. If none is, it may get the same changes again.</remarks>
     /// <exception cref="IOException">There is no change, but a part is missing; or the period goes beyond the end.</exception>
-    public virtual async Task<IReadOnlyList<string>> ListChangesAsync(PastRequest request, KeySelection keys, Action<PastChange> visit)
+    public virtual async Task<IReadOnlyList<string>> ListChangesAsync(PastRequest request, KeySelection keys, Func<PastChange, bool> visit)
     {
-        await ListAllAsync(keys, visit);
+        await ListAllAsync(keys, change => visit(change));
         return [];
     }
 

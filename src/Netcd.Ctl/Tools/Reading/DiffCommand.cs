@@ -1,9 +1,11 @@
+using System.Text.RegularExpressions;
 using Netcd.Client;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Ctl.Tools.Past;
 using Netcd.Ctl.Tools.Subtrees;
 using Netcd.Server.Backup.Archive;
@@ -11,7 +13,7 @@ using Netcd.Server.Backup.Archive;
 namespace Netcd.Ctl.Tools.Reading;
 
 /// <summary>The <c>diff</c> command: compares the keys of a point in time with those of a later one, or of the running cluster.</summary>
-internal static class DiffCommand
+internal static partial class DiffCommand
 {
     private static readonly CommandFlag[] SecondPoint =
     [
@@ -23,14 +25,17 @@ internal static class DiffCommand
     public static Command Command { get; } = new("diff", "show what has changed since a point in time, or between two")
     {
         Arguments = "<prefix>",
-        Description = "Kubernetes objects appear as YAML, without managedFields, and with the values of Secrets masked.",
+        Description = "Kubernetes objects need no prefix. They appear as YAML, without managedFields, and with the values of Secrets "
+            + "masked. A lease or TTL that came or went is a difference. A name that exists at neither point is an error. To compare two "
+            + "sources, it reads all chosen keys into memory.",
         IsEtcdctlCommand = false,
         Flags =
         [
-            .. PastFlags.Source, .. SecondPoint, .. PastFlags.Objects, ApiChoice.Flag, PastFlags.ShowSecrets,
+            .. PastFlags.Source, .. SecondPoint, .. PastFlags.Objects, RoutineChanges.ShowAll, ApiChoice.Flag, .. PastFlags.Secrets,
             new(FlagKind.Switch, "exact", "the argument is one key, not a prefix"),
             new(FlagKind.Switch, "name-only", "list what has changed, without the values"),
-            new(FlagKind.Switch, "exit-code", "exit with 5 if there is a difference"),
+            PatchPrinter.Flag,
+            new(FlagKind.Switch, "exit-code", "exit with 5 if there is a difference; events and Leases count only if they are asked for"),
         ],
         Activity = "comparing",
         Run = RunAsync,
@@ -38,16 +43,17 @@ internal static class DiffCommand
 
     private static async Task<int> RunAsync(Invocation call)
     {
-        var prefix = ArgumentBytes.Encode(call.Argument(index: 0, "a key or a prefix is required"));
+        var prefix = ArgumentBytes.Encode(KeyRequest.ArgumentOf(call));
         var range = call.Flags.Switch("exact") ? V3KeyRange.Of(prefix) : V3KeyRange.Prefix(prefix);
         var request = PastRequest.Parse(call);
         request.RequirePoint();
+        var (asked, isPatch) = (new KeyRequest(call, range), PatchPrinter.IsAskedFor(call));
         var options = SecondPoint.AreGiven(call) && request.NamesCopy ? null : V2Session.OptionsOf(call);
         using var cluster = options is null ? null : V3Clients.Open(options);
-        return await request.ReadAsync(cluster, prefix, async source =>
+        return await request.ReadAsync(cluster, asked.Readable, async source =>
             (request.FindApi(source, range) ?? await FindLaterApiAsync(request, source, range)) == EtcdApi.V2
-                ? await CompareV2Async(request, source, options)
-                : await CompareV3Async(request, source, cluster, range));
+                ? await (isPatch ? throw CommandException.Usage(PatchPrinter.NeedsOneObject) : CompareV2Async(request, source, options))
+                : await CompareV3Async(request, source, cluster, asked));
     }
 
     /// <summary>The keys may have been created after the first point in time.</summary>
@@ -58,17 +64,19 @@ internal static class DiffCommand
             return await ApiChoice.ChooseAsync(request.Call);
         }
 
-        await source.MoveToAsync(request.Later, cluster: null);
+        await AtSecondPointAsync(() => source.MoveToAsync(request.Later, cluster: null));
         var api = request.FindApi(source, range);
         await source.MoveToAsync(request.Point, cluster: null);
         return api;
     }
 
-    private static async Task<int> CompareV3Async(PastRequest request, PastSource source, NetcdV3Client? cluster, V3KeyRange range)
+    private static async Task<int> CompareV3Async(PastRequest request, PastSource source, NetcdV3Client? cluster, KeyRequest asked)
     {
         var (call, start, later) = (request.Call, source.Point, request.Later);
+
+        // Without a second point, there is a cluster.
         using var other = request.OpenSnapshot("to-snapshot") ?? (later.IsChosen || source is ClusterSource ? null
-            : new ClusterSource(cluster!, range.Key, call.Console)); // Without a second point, there is one.
+            : new ClusterSource(cluster!, V3KeyRange.Prefix(asked.Readable).Key, call.Console));
         if (other is null)
         {
             RequireOrder(start, later);
@@ -76,21 +84,29 @@ internal static class DiffCommand
         else
         {
             await other.OpenAsync(note: null);
-            await other.MoveToAsync(later, cluster: null);
+            await AtSecondPointAsync(() => other.MoveToAsync(later, cluster: null));
         }
 
         // A restored cluster, or another one, uses the same revisions for other writes. So two sources are compared by all values.
-        var keys = await PastKeys.OfAsync(call, range, other is null ? [source] : [source, other]);
-        var differences = other is null
-            ? await source.CompareWithAsync(keys.Selection, later)
-            : KeyDifference.Between(await source.ReadAsync(keys.Selection), await other.ReadAsync(keys.Selection));
+        var keys = await asked.ResolveAsync(new[] { other, source }.OfType<PastSource>().ToAsyncEnumerable(), withEphemeral: true);
+        List<KeyDifference> differences = [];
+        if (other is null)
+        {
+            await AtSecondPointAsync(async () => differences = await source.CompareWithAsync(keys.Selection, later));
+        }
+        else
+        {
+            differences = KeyDifference.Between(await source.ReadAsync(keys.Selection), await other.ReadAsync(keys.Selection));
+        }
 
         // A mistyped name must not pass for a key without a change. Such a key exists on both sides.
+        differences.RemoveAll(one => !keys.MatchesLabels(one.After) && !keys.MatchesLabels(one.Before));
         var (second, changed) = (other ?? source, differences.ConvertAll(static one => one.Key));
-        var unchanged = keys.FindAbsent(changed) is null ? [] : await second.ReadAsync(keys.Selection.WithoutValues());
+        var unchanged = keys.FindAbsent(changed) is null ? [] : await keys.ReadAsync(second, needsValues: false);
         var end = second is ClusterSource && !later.IsChosen ? "now" : $"at {second.Point}";
         return keys.FindAbsent(changed.Concat(unchanged.Select(static pair => pair.Key))) is { } absent
             ? throw CommandException.Usage($"there is no {absent} at either point in time. {keys.NameAdvice}")
+            : PatchPrinter.IsAskedFor(call) ? new PatchPrinter(call, keys).Print(differences)
             : new DiffPrinter(call, keys, $"at {start}", end).Print(differences);
     }
 
@@ -103,7 +119,7 @@ internal static class DiffCommand
         IReadOnlyList<SubtreeEntry> after;
         if (cluster is null)
         {
-            await source.MoveToAsync(later, cluster: null);
+            await AtSecondPointAsync(() => source.MoveToAsync(later, cluster: null));
             after = PastV2Keys.List(source, top, later.Time, withHidden: true);
         }
         else
@@ -114,7 +130,7 @@ internal static class DiffCommand
             call.Console.Errors.WriteLine("Note: the cluster lists no hidden keys, so only two points in time compare those.");
         }
 
-        var keys = new PastKeys(KeySelection.Of(V3KeyRange.All), Registry: null);
+        var keys = new PastKeys(KeySelection.Of(V3KeyRange.All), Objects: null, new Decryptor(call));
         return before.Count + after.Count == 0
             ? throw CommandException.Usage("there is no such v2 key at either point in time. Check the name, --api and the point in time")
             : call.Flags.Switch("exact") && before.Concat(after).All(static entry => entry.Path != "" || entry.IsDirectory)
@@ -122,6 +138,23 @@ internal static class DiffCommand
             : new DiffPrinter(call, keys, $"at {start}", cluster is null ? $"at {source.Point}" : "now").Print(
                 PastV2Keys.Compare(top, before, after).FindAll(one => !call.Flags.Switch("exact") || one.Key.ToStringUtf8() == top));
     }
+
+    /// <summary>The sources advise the flags of the first point in time, and following that would change the wrong one.</summary>
+    private static async Task AtSecondPointAsync(Func<Task> move)
+    {
+        try
+        {
+            await move();
+        }
+        catch (Exception failure) when (failure is ArchiveException or CommandException && FirstPointFlag().IsMatch(failure.Message))
+        {
+            var message = FirstPointFlag().Replace(failure.Message, "--to-$1");
+            throw failure is CommandException own ? new(own.ExitCode, message) : CommandException.Error(ExitCode.BadArguments, message);
+        }
+    }
+
+    [GeneratedRegex(@"(?<= )--(at|revision)\b(?: or --v2-index)?")]
+    private static partial Regex FirstPointFlag();
 
     private static void RequireOrder(PastPoint start, PointInTime later)
     {

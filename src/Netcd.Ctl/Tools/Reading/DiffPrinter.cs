@@ -4,6 +4,7 @@ using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Ctl.Tools.Past;
+using Netcd.Kubernetes;
 using Netcd.Kubernetes.Showing;
 
 namespace Netcd.Ctl.Tools.Reading;
@@ -15,17 +16,32 @@ namespace Netcd.Ctl.Tools.Reading;
 /// <param name="later">The second.</param>
 internal sealed class DiffPrinter(Invocation call, PastKeys keys, string then, string later)
 {
-    /// <summary>Returns the exit code.</summary>
+    private readonly RoutineChanges? _routine = keys.Objects is { } objects ? new(call, objects) : null;
+
+    /// <summary>Returns the exit code. That depends neither on the format, nor on what is left out.</summary>
     public int Print(List<KeyDifference> differences)
     {
-        var count = differences.Count(Print);
+        var found = differences.FindAll(Print);
         call.Console.Output.Flush();
-        if (count == 0)
+        _routine?.PrintCount();
+        if (found is [])
         {
             call.Console.Errors.WriteLine($"No difference between the keys {then} and {later}.");
         }
 
-        return count > 0 && call.Flags.Switch("exit-code") ? ExitCode.Differs : ExitCode.Success;
+        var differs = found.Exists(one => keys.Registry?.Decode(one.Key.Span) is not { } key || _routine?.IsUnaskedEphemeral(key) != true);
+        return differs && call.Flags.Switch("exit-code") ? ExitCode.Differs : ExitCode.Success;
+    }
+
+    private static IReadOnlyList<string> FindManagers(KeyDifference change)
+    {
+        var before = Decode(change.Before);
+        return Decode(change.After) is not { } after || (before is null && change.Before is not null) ? []
+            : change.After?.Version == change.Before?.Version + 1 && change.After?.CreateRevision == change.Before?.CreateRevision
+                ? FieldManagers.OfWrite(before, after, time: null)
+            : FieldManagers.OfWrites(before, after);
+
+        static KubernetesObject? Decode(KeyValue? pair) => new EncodedValue(pair?.Value.Memory ?? default).Decode(out _);
     }
 
     private static void WriteSide(Utf8JsonWriter json, string name, KeyValue? pair, ComparedValues.Side side)
@@ -37,21 +53,28 @@ internal sealed class DiffPrinter(Invocation call, PastKeys keys, string then, s
         }
     }
 
-    /// <summary>Returns false if only that has changed which a diff leaves out.</summary>
-    private bool Print(KeyDifference change)
+    /// <summary>Returns false if only the managedFields have changed, or the encryption.</summary>
+    private bool Print(KeyDifference stored)
     {
+        var change = stored with { Before = keys.Decryptor.Open(stored.Before), After = keys.Decryptor.Open(stored.After) };
         var diff = new ValueDiff(call, change.Key.ToStringUtf8(), change.Before?.Value.Memory, change.After?.Value.Memory);
         if (diff.IsEmpty && !change.ChangesExpiry)
         {
             return false;
         }
 
+        if (keys.Registry?.Decode(change.Key.Span) is { } key && _routine?.LeavesOut(key, change.Before, change.After) == true)
+        {
+            return true;
+        }
+
+        var managers = diff.IsObject ? FindManagers(change) : [];
         var found = diff.IsObject ? keys.Identify(change.Key, diff.Objects.After.Decoded ?? diff.Objects.Before.Decoded) : null;
         var name = PastKeys.NameOf(change.Key, found);
         var type = change.Before is null ? "CREATE" : change.After is null ? "DELETE" : "UPDATE";
         if (call.WantsJson)
         {
-            JsonLine.Print(call.Console.Output, json => Write(json, change, type, found, diff));
+            JsonLine.Print(call.Console.Output, json => Write(json, change, type, found, managers, diff));
         }
         else if (call.Flags.Switch("name-only"))
         {
@@ -59,7 +82,8 @@ internal sealed class DiffPrinter(Invocation call, PastKeys keys, string then, s
         }
         else
         {
-            string[] header = [$"--- {name}, {Absent(change.Before)}{then}", $"+++ {name}, {Absent(change.After)}{later}"];
+            var via = managers is [] ? "" : SingleLine.Escape($", via {string.Join(" and ", managers)}");
+            string[] header = [$"--- {name}, {Absent(change.Before)}{then}", $"+++ {name}, {Absent(change.After)}{later}{via}"];
             string[] expiry = !change.ChangesExpiry ? []
                 : [change.After?.Lease == 0 ? "\\ It has lost its lease or TTL" : "\\ It has got a lease or a TTL, and will expire"];
             UnifiedDiff.Print(call.Console, header.Concat(diff.IsEmpty ? [] : diff.ToLines()).Concat(expiry), indent: "");
@@ -70,7 +94,7 @@ internal sealed class DiffPrinter(Invocation call, PastKeys keys, string then, s
         static string Absent(KeyValue? pair) => pair is null ? "absent " : "";
     }
 
-    private void Write(Utf8JsonWriter json, KeyDifference change, string type, ObjectKey? found, ValueDiff diff)
+    private void Write(Utf8JsonWriter json, KeyDifference change, string type, ObjectKey? found, IReadOnlyList<string> managers, ValueDiff diff)
     {
         json.WriteString("change", type);
         json.WriteString("key", RawText.Printable(ArgumentBytes.Decode(change.Key.Span)));
@@ -84,6 +108,7 @@ internal sealed class DiffPrinter(Invocation call, PastKeys keys, string then, s
             json.WriteString("kind", RawText.Printable(one.Kind));
             json.WriteString("namespace", RawText.Printable(one.Namespace));
             json.WriteString("name", RawText.Printable(one.Name));
+            json.WriteTexts("managers", managers);
         }
 
         if (!call.Flags.Switch("name-only"))

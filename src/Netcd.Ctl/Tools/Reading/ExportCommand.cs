@@ -12,7 +12,7 @@ internal static class ExportCommand
     public static Command Command { get; } = new("export", "export a directory recursively to a file or standard output")
     {
         Arguments = "<key> [file]",
-        Description = SubtreeCommands.HiddenKeysNote,
+        Description = $"{SubtreeCommands.HiddenKeysNote} Kubernetes objects need no key before a file that ends in .yaml or .json.",
         IsEtcdctlCommand = false,
         Flags =
         [
@@ -39,6 +39,11 @@ internal static class ExportCommand
 
     private static async Task<int> RunAsync(Invocation call)
     {
+        if (PastFlags.NameObjects(call) && (call.Arguments is [] || (call.Arguments is [var only] && IsFile(only))))
+        {
+            call.Flags.Arguments = ["", .. call.Arguments];
+        }
+
         if (ExportFile.PathOf(call) == "-")
         {
             call.Console.Progress.YieldToData();
@@ -47,6 +52,8 @@ internal static class ExportCommand
         return await (PastExport.Flags.AreGiven(call) ? PastExport.RunAsync(call)
             : await ApiChoice.ChooseAsync(call) == EtcdApi.V3 ? ExportV3Async(call)
             : ExportV2Async(call));
+
+        static bool IsFile(string word) => word == "-" || SubtreeFile.IsYaml(word) || word.EndsWith(".json", StringComparison.OrdinalIgnoreCase);
     }
 
     private static async Task<int> ExportV2Async(Invocation call)

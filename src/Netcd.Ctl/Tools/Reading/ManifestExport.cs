@@ -37,7 +37,7 @@ internal sealed class ManifestExport(Invocation call, PastKeys keys, PastSource 
         var missing = _neededDefinitions.Except(pairs.Select(static pair => pair.Key)).ToList();
         foreach (var definition in missing is [] ? [] : await source.ReadAsync(KeySelection.Of(missing)))
         {
-            Add(definition);
+            Add(keys.Decryptor.Open(definition));
         }
 
         NoteLeftOut();
@@ -105,7 +105,7 @@ internal sealed class ManifestExport(Invocation call, PastKeys keys, PastSource 
         var value = stored.Pair.Value.Memory;
         _file.Add(key, manifest.IsLarge, () => ManifestOf(new EncodedValue(value).Decode(out _)!).Yaml); // It was decoded before.
         _advice.Add(stored, decoded, registry, _file);
-        if (key.IsCustom && key.Resource != ObjectKey.Definitions)
+        if (key.IsCustom)
         {
             _neededDefinitions.Add(registry.Encode(key.Definition));
         }

@@ -15,36 +15,38 @@ internal static class PastExport
 {
     public static IReadOnlyList<CommandFlag> Flags { get; } =
     [
-        .. PastFlags.Source, .. PastFlags.Objects, PastFlags.ShowSecrets,
+        .. PastFlags.Source, .. PastFlags.Objects, .. PastFlags.Secrets,
         new(FlagKind.Switch, "manifests", "write Kubernetes objects for kubectl apply, and not keys for import"),
     ];
 
     public static async Task<int> RunAsync(Invocation call)
     {
-        var request = PastRequest.Parse(call);
+        var request = PastRequest.ParseOrPresent(call);
         var directory = call.Argument(index: 0, "key required");
         var prefix = ArgumentBytes.Encode(V3Subtree.PrefixOf(directory));
         var (range, top) = (V3KeyRange.Prefix(prefix), V2KeyInvocation.KeyOf(call));
+        var asked = new KeyRequest(call, range);
         using var cluster = request.NamesCopy ? null : V3Clients.Open(call);
-        return await request.ReadAsync(cluster, prefix, async source => await (request.FindApi(source, range) == EtcdApi.V2
+        return await request.ReadAsync(cluster, asked.Readable, async source => await (request.FindApi(source, range) == EtcdApi.V2
             ? ExportCommand.WriteV2Async(
                 call, top, $"{top} at {source.Point}", PastV2Keys.List(source, top, request.Point.Time, withHidden: false))
-            : ExportV3Async(call, directory, await PastKeys.OfAsync(call, range, source), source, cluster)));
+            : ExportV3Async(call, directory, await asked.ResolveAsync(source), source, cluster)));
     }
 
     private static async Task<int> ExportV3Async(
         Invocation call, string directory, PastKeys keys, PastSource source, NetcdV3Client? cluster)
     {
-        var (top, isManifests) = ($"{V3Subtree.NameOf(V3Subtree.PrefixOf(directory))} at {source.Point}", call.Flags.Switch("manifests"));
+        var path = keys.Registry?.Prefix ?? V3Subtree.PrefixOf(directory);
+        var (top, isManifests) = ($"{V3Subtree.NameOf(path)} at {source.Point}", call.Flags.Switch("manifests"));
         var isShown = call.Console.IsOutputTerminal && ExportFile.PathOf(call) == "-";
-        var prefix = ArgumentBytes.Encode(keys.Registry?.Prefix ?? V3Subtree.PrefixOf(directory));
+        var prefix = ArgumentBytes.Encode(path);
         if (keys.Selection.Names is null && !isManifests && !isShown) // Nothing has to be checked before the first key is written.
         {
-            return await WriteKeysAsync(source.StreamAsync(keys.Selection));
+            return await WriteKeysAsync(source.StreamAsync(keys.Selection).Where(keys.MatchesLabels));
         }
 
-        var pairs = (await source.ReadAsync(keys.Selection)).ToList();
-        if (pairs is [] && isManifests && directory != "")
+        var pairs = await keys.ReadAsync(source, needsValues: true);
+        if (pairs is [] && isManifests && keys.Objects is null && directory != "")
         {
             var one = V3KeyRange.Of(ArgumentBytes.Encode(directory));
             pairs.AddRange(await source.ReadAsync(KeySelection.Of(one)));
@@ -52,6 +54,7 @@ internal static class PastExport
         }
 
         RequireFound(pairs);
+        pairs = isManifests ? pairs.ConvertAll(pair => keys.Decryptor.Open(pair)) : pairs; // Keys for import keep their stored bytes.
 
         // A masked Secret would replace the real one when the export is applied, so a file and a pipe get the values.
         if (isShown && pairs.Exists(one => keys.Hides(call, one)))
@@ -97,6 +100,11 @@ internal static class PastExport
             if (isEmpty && keys.Registry is not null)
             {
                 RequireFound([]);
+            }
+
+            if (isEmpty && source is BackupSource { Coverage.HasV2: true })
+            {
+                throw new CommandException(ExitCode.ServerError, $"There is no key in {top}. For v2 keys, add --api 2.");
             }
 
             if (outside > 0)

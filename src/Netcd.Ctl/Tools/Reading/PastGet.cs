@@ -19,7 +19,7 @@ internal static class PastGet
     /// <summary>Shells do not offer those that would keep a prefix from completing to a flag of etcdctl.</summary>
     public static IReadOnlyList<CommandFlag> Flags { get; } =
     [
-        .. PastFlags.Source.Concat(PastFlags.Objects).Append(PastFlags.ShowSecrets)
+        .. PastFlags.Source.Concat(PastFlags.Objects).Concat(PastFlags.Secrets)
             .Append(new(FlagKind.Switch, "decode", "show Kubernetes objects as YAML; the default with each flag that etcdctl lacks"))
             .Append(new(FlagKind.Switch, "show-managed-fields", "include the managedFields of Kubernetes objects"))
             .Select(static flag => flag with { IsOfNetcd = true, SkipsCompletion = true }),
@@ -27,7 +27,9 @@ internal static class PastGet
 
     public static async Task<int> RunAsync(Invocation call, RangeRequest request)
     {
-        var past = PastRequest.Parse(call);
+        var past = PastRequest.ParseOrPresent(call);
+        var range = new V3KeyRange(request.Key, request.RangeEnd);
+        var asked = new KeyRequest(call, range);
         V3Exit.Require(request.Revision == 0 || !past.Point.IsChosen, "`--rev` cannot be combined with another point in time");
         past = request.Revision > 0 ? past with { Point = new PointInTime { Revision = request.Revision } } : past;
         using var session = past.NamesCopy ? null : new V3Session(call, waitsForever: false);
@@ -37,9 +39,8 @@ internal static class PastGet
         }
 
         var output = new V3Output(call);
-        var range = new V3KeyRange(request.Key, request.RangeEnd);
         using var step = call.Console.Progress.Begin("reading");
-        return await past.ReadAsync(session is null ? null : await session.ConnectAsync(), request.Key.ToByteArray(), async source =>
+        return await past.ReadAsync(session is null ? null : await session.ConnectAsync(), asked.Readable, async source =>
         {
             // A line that only v3 can run means its keys, unless there are none.
             var fitsV2 = range.End.IsEmpty && output.Format == "simple" && !call.Flags.Definitions
@@ -53,7 +54,7 @@ internal static class PastGet
                 ? throw CommandException.Usage(
                     $"{source.Name} has only v2 keys there at {source.Point}, and these flags are for v3. Give one key and --api 2, or "
                         + "use \"netcdctl export\"")
-                : await PrintV3Async(call, request, output, source, await PastKeys.OfAsync(call, range, source));
+                : await PrintV3Async(call, request, output, source, await asked.ResolveAsync(source));
         });
     }
 
@@ -89,11 +90,16 @@ internal static class PastGet
     private static async Task<int> PrintV3Async(Invocation call, RangeRequest request, V3Output output, PastSource source, PastKeys keys)
     {
         var needsValues = request is { KeysOnly: false, CountOnly: false } || request.SortTarget == SortTarget.Value;
-        var pairs = (await source.ReadAsync(needsValues ? keys.Selection : keys.Selection.WithoutValues())).ToList();
+        var pairs = await keys.ReadAsync(source, needsValues);
         var response = Respond(request, pairs, source.Point);
+        var decodes = !output.IsHex && output.Format == "simple" && (!call.Flags.IsGiven("decode") || call.Flags.Switch("decode"));
+        for (var position = 0; decodes && position < response.Kvs.Count; position++) // The other formats have the stored bytes.
+        {
+            response.Kvs[position] = keys.Decryptor.Open(response.Kvs[position]);
+        }
+
         var hidden = response.Kvs.Where(pair => keys.Hides(call, pair)).Select(static pair => pair.Key).ToHashSet();
         var report = KeyResults.Of(call, request, Mask(response, hidden));
-        var decodes = !output.IsHex && (!call.Flags.IsGiven("decode") || call.Flags.Switch("decode"));
         output.Print(decodes ? report with { Simple = _ => PrintDecoded(call, output, keys, response, hidden) } : report);
         if (hidden.Count > 0)
         {
@@ -176,11 +182,12 @@ internal static class PastGet
             var name = $"# {PastKeys.NameOf(pair.Key, keys.Identify(pair.Key, decoded))}";
             output.Lines(decoded is null ? [$"{name} is {SingleLine.Escape(problem ?? "damaged")}"] : valuesOnly ? [] : [name]);
             output.Lines(decoded?.ToYaml(pair.ModRevision, call.Flags.Switch("show-managed-fields")).Split('\n')[..^1] ?? []);
+            output.Lines(decoded?.DescribeRelease() ?? []);
         }
     }
 
     /// <summary>Other programs store JSON and compressed values too, and want them back as they are.</summary>
     private static bool IsOfApiServer(Invocation call, PastKeys keys, ByteString key, EncodedValue value, KubernetesObject? decoded) =>
         value.HasMark || call.Flags.Switch("decode") || keys.Registry is not null || key.Span.StartsWith("/registry/"u8)
-        || (decoded is not null && keys.Identify(key, decoded) is { IsCustom: true });
+        || (decoded is not null && keys.Identify(key, decoded) is { HasGroup: true });
 }

@@ -36,6 +36,7 @@ internal static class RecoverCommand
 
         var copies = WithDistinctNames([.. given.Append(own is null ? null : await ExamineAsync(call, own)).OfType<SurvivingCopy>()]);
         RequireDistinctMembers(copies);
+        ArchiveFlags.ApplyVariables(call);
         var backup = SourceDirectory.Optional(call, "backup-url") is null ? SurvivingBackup.None : await ReadBackupAsync(call, copies);
         List<SurvivingCopy> all = [.. copies.Append(backup.Own).OfType<SurvivingCopy>(), .. backup.Others];
         if (all.Count == 0)

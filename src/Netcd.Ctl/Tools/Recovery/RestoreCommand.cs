@@ -141,6 +141,11 @@ internal static class RestoreCommand
     /// <summary>Refuses flags that would have no effect: the user would get another state than the one asked for.</summary>
     private static bool IsFromArchive(Invocation call)
     {
+        if (!call.Flags.Has("data-dir") && !call.Flags.Has("snapshot"))
+        {
+            ArchiveFlags.ApplyVariables(call);
+        }
+
         var isFromArchive = SourceDirectory.Optional(call, "backup-url") is not null;
         string[] others = !isFromArchive
             ? [.. ArchiveFlags.Source.Concat(ArchiveFlags.PointInTime).Select(flag => flag.Name), "kept", "output-file"]

@@ -9,6 +9,7 @@ using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Ctl.Tools.Past;
 using Netcd.Ctl.Tools.Undo.Keys;
 using Netcd.Ctl.Tools.Undo.Kubernetes;
+using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Reading;
 
 namespace Netcd.Ctl.Tools.Undo;
@@ -22,16 +23,16 @@ internal static class UndoCommand
         Arguments = "<prefix>",
         Description = "Keys that were created later are deleted. A key that changes while the command runs is left alone. "
             + "So is a key that is attached to another live lease, unless it had no lease then, or with --exact or --allow-conflicts. "
-            + "With --namespace, the prefix is that of the Kubernetes API server, and nothing is deleted or overwritten.",
+            + "Kubernetes objects need no prefix, and none is deleted. Missing ones come back, by default as before their deletion, and a "
+            + "resource definition brings its objects. An object is overwritten only if --only names it together with a point in time.",
         IsEtcdctlCommand = false,
         Flags =
         [
             .. ArchiveFlags.Source, .. PastFlags.OfSnapshot, .. ArchiveFlags.PointInTime, ArchiveFlags.Kept, ApiChoice.Flag,
             new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
-            PastFlags.ShowSecrets,
+            .. PastFlags.Secrets,
             new(FlagKind.Switch, "exact", "the argument is one key, not a prefix"),
-            new(FlagKind.Text, "namespace", "put back only the missing objects of this Kubernetes namespace; needs no point in time"),
-            new(FlagKind.List, "only", "with --namespace, put back only this object, such as `deployment/web`, and what it owns"),
+            .. PastFlags.Objects,
             new(
                 FlagKind.Switch, "allow-conflicts",
                 "also put back a Kubernetes object that fails a check, such as a port in use, and keys that another lease holds"),
@@ -45,25 +46,25 @@ internal static class UndoCommand
 
     private static async Task<int> RunAsync(Invocation call)
     {
-        var prefix = call.Argument(index: 0, "a key or a prefix is required") is { Length: > 0 } text
-            ? ArgumentBytes.Encode(text)
+        var (request, objects) = (PastRequest.Parse(call), ObjectFlags.Parse(call));
+        var prefix = objects is not null && call.Arguments is [] ? []
+            : call.Argument(index: 0, "a key or a prefix is required") is { Length: > 0 } text ? ArgumentBytes.Encode(text)
             : throw CommandException.Usage("the prefix is empty. To put back all keys, use restore");
-        var (request, space) = (PastRequest.Parse(call), NamespaceFlags.NamespaceOf(call));
-        if (space is null)
+        if (objects is null)
         {
             request.RequirePoint();
         }
         else if (call.Flags.Switch("exact"))
         {
-            throw CommandException.Usage("--namespace cannot be combined with --exact");
+            throw CommandException.Usage("--exact takes a key, and cannot be combined with the flags that name objects");
         }
 
         var options = V2Session.OptionsOf(call);
         using var client = V3Clients.Open(options);
         try
         {
-            return await (space is { } key
-                ? UndoNamespaceAsync(request, new Registry(client, RegistryKeys.Of(prefix)), key, options)
+            return await (objects is not null
+                ? UndoObjectsAsync(request, objects, client, prefix, options)
                 : request.UseSourceAsync(client, prefix, source => UndoKeysAsync(request, source, client, prefix, options)));
         }
         catch (Exception problem) when (FailureMessages.IsOfCommand(problem))
@@ -72,14 +73,31 @@ internal static class UndoCommand
         }
     }
 
-    private static async Task<int> UndoNamespaceAsync(PastRequest request, Registry registry, ObjectKey space, NetcdClientOptions options)
+    /// <summary>Without a prefix, it looks for the API server in the cluster, and in the source if the mistake has deleted all.</summary>
+    private static Task<int> UndoObjectsAsync(
+        PastRequest request, ObjectFlags objects, NetcdV3Client client, byte[] prefix, NetcdClientOptions options)
     {
-        var call = request.Call;
-        var only = await NamespaceFlags.ResolveOnlyAsync(
-            call, registry.Keys, space, () => registry.ListAsync(ObjectKey.Definitions, space: "").ToListAsync().AsTask());
-        return await request.UseSourceAsync(
-            registry.Client, ArgumentBytes.Encode(registry.Prefix),
-            source => new NamespaceUndo(call, UndoContext.Of(call, registry, source), space, only).RunAsync(request.Point, options));
+        var (call, report) = (request.Call, new UndoReport(request.Call));
+        var readable = ArgumentBytes.Encode(prefix is [] ? RegistryKeys.DefaultPrefix : RegistryKeys.Of(prefix).Prefix);
+        return request.UseSourceAsync(client, readable, async source =>
+        {
+            var registry = new Registry(client, prefix is [] ? await RegistrySearch.FindAsync(OpenAsync(source)) : RegistryKeys.Of(prefix));
+            var selection = await objects.ResolveAsync(
+                registry.Keys, () => registry.ListAsync(ObjectKey.Definitions, space: "").ToListAsync().AsTask(), report.Decryptor);
+            var context = UndoContext.Of(call, registry, source, report.Decryptor);
+            return await new ObjectUndo(call, context, selection, report).RunAsync(request, options);
+        });
+
+        async IAsyncEnumerable<PastSource> OpenAsync(PastSource source)
+        {
+            using var cluster = new ClusterSource(client, V3KeyRange.Prefix(readable).Key, call.Console);
+            foreach (var (one, point) in new[] { ((PastSource)cluster, new PointInTime()), (source, request.Point) })
+            {
+                await one.OpenAsync(note: null);
+                await one.MoveToAsync(point, cluster: null);
+                yield return one;
+            }
+        }
     }
 
     /// <summary>The source decides the API, but only after a replay. So it begins with the API that the cluster uses today.</summary>

@@ -55,9 +55,19 @@ internal static class UndoOrigin
         var range = V3KeyRange.Prefix(prefix);
         var header = (await client.Keys.RangeAsync(new() { Key = range.Key, CountOnly = true })).Header;
         var raised = span.Last.Revision + Margin; // A restore compacts there.
-        if (source.IsWrittenBy($"{header.ClusterId:x}") || (await HasAsync(raised) && !await HasAsync(raised - 1)))
+        var isWriter = source.IsWrittenBy($"{header.ClusterId:x}");
+        if ((isWriter && source.KnowsOwnTimeline) || (await HasAsync(raised) && !await HasAsync(raised - 1)))
         {
             return true;
+        }
+
+        // Two etcd clusters that were started with the same flags have the same ID. Keys that differ at one revision tell them apart.
+        if (isWriter)
+        {
+            var sample = await SampleAsync(client, prefix, revisionMax: 0, archived.CurrentRevision) is { Count: > 0 } then
+                ? then
+                : await SampleAsync(client, prefix, revisionMax: 0);
+            return AreShared([.. sample.Where(pair => pair.ModRevision <= archived.CurrentRevision).Select(IsArchived).OfType<bool>()]);
         }
 
         // Keys keep their revisions. Unless those were raised, two young clusters may have an identical one.

@@ -1,6 +1,9 @@
+using Google.Protobuf;
+using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Printing;
+using Netcd.Ctl.Tools.Kubernetes;
 using Netcd.Ctl.Tools.Past;
 
 namespace Netcd.Ctl.Tools.Undo;
@@ -18,6 +21,8 @@ internal sealed class UndoReport(Invocation call)
 
     /// <summary>The keys that were changed, or would be.</summary>
     public long Changes { get; private set; }
+
+    public Decryptor Decryptor { get; } = new(call);
 
     public bool IsDryRun => _rehearsal is not null || call.Flags.Switch("dry-run");
 
@@ -67,7 +72,7 @@ internal sealed class UndoReport(Invocation call)
         }
 
         var values = new[] { present, wanted }.OfType<byte[]>().ToList();
-        var diff = new ValueDiff(call, key, present?.AsMemory(), wanted?.AsMemory());
+        var diff = Compare(ByteString.CopyFrom(ArgumentBytes.Encode(key)), present, wanted);
         var needsDiff = sign == '~'
             && (diff.IsObject || values.Exists(static one => one.Length > ValueCharsMax || one.Contains((byte)'\n')));
         var detail = sign == '~' && present.AsSpan().SequenceEqual(wanted) ? ": its TTL or lease"
@@ -76,6 +81,15 @@ internal sealed class UndoReport(Invocation call)
             : $": {string.Join(" -> ", values.Select(Shorten))}";
         Print(sign, action, key, detail);
         UnifiedDiff.Print(call.Console, needsDiff ? diff.ToLines() : [], indent: "  ");
+    }
+
+    /// <summary>Returns the diff of a dry run. An absent value is null.</summary>
+    public ValueDiff Compare(ByteString key, byte[]? present, byte[]? wanted)
+    {
+        return new(call, key.ToStringUtf8(), Open(present)?.Value.Memory, Open(wanted)?.Value.Memory);
+
+        KeyValue? Open(byte[]? value) =>
+            value is null ? null : Decryptor.Open(new() { Key = key, Value = UnsafeByteOperations.UnsafeWrap(value) });
     }
 
     /// <summary>Reports a key whose request the cluster has refused for its size.</summary>

@@ -233,6 +233,11 @@ internal static class V3KeyCommands
 
     private static Task<int> GetAsync(Invocation call)
     {
+        if (PastFlags.NameObjects(call) && call.Arguments is [])
+        {
+            call.Flags.Arguments = [""]; // The prefix will be found.
+        }
+
         var request = RangeRequestOf(call.Flags);
         return PastGet.Flags.AreGiven(call)
             ? PastGet.RunAsync(call, request)

@@ -7,6 +7,7 @@ internal sealed class DecodeLimitException(string message) : Exception(message);
 internal sealed class DecodeBudget
 {
     public const int DepthMax = 200;
+    public const string TooLarge = "too large to show";
 
     private const int NodeCost = 64;
     private const long CostMax = 32_000_000;
@@ -39,7 +40,7 @@ internal sealed class DecodeBudget
     {
         if ((_cost += cost) > CostMax)
         {
-            throw new DecodeLimitException("too large to show");
+            throw new DecodeLimitException(TooLarge);
         }
     }
 }

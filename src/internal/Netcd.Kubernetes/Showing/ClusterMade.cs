@@ -23,8 +23,7 @@ public static class ClusterMade
             ("storage.k8s.io", "VolumeAttachment" or "CSINode", _, _) => true,
             ("apiregistration.k8s.io", _, _, _) when labels?["kube-aggregator.kubernetes.io/automanaged"] is not null => true,
             ("flowcontrol.apiserver.k8s.io", _, _, _) when one.Annotations.TextOf("apf.kubernetes.io/autoupdate-spec") == "true" => true,
-            _ => (one.Metadata?["ownerReferences"] as JsonArray ?? [])
-                .Any(static owner => (owner as JsonObject)?["controller"]?.ToString() == "true"),
+            _ => one.HasController,
         };
     }
 

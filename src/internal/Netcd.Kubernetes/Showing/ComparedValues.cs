@@ -8,8 +8,9 @@ public sealed record ComparedValues(ComparedValues.Side Before, ComparedValues.S
     /// <summary>An absent value is an empty one. The key, if it is known, tells a Secret whose value is damaged.</summary>
     public static ComparedValues Of(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after, bool showsSecrets, string key = "")
     {
-        var (old, now) = (Read(key, before, showsSecrets), Read(key, after, showsSecrets));
-        if (!before.Span.SequenceEqual(after.Span))
+        var (oldValue, value) = (new EncodedValue(before), new EncodedValue(after));
+        var (old, now) = (Read(key, oldValue, showsSecrets), Read(key, value, showsSecrets));
+        if (!oldValue.Content.Span.SequenceEqual(value.Content.Span))
         {
             if (old.Problem is not null && old.Problem == now.Problem)
             {
@@ -32,15 +33,15 @@ public sealed record ComparedValues(ComparedValues.Side Before, ComparedValues.S
         return new(old, now);
     }
 
-    private static Side Read(string key, ReadOnlyMemory<byte> value, bool showsSecrets)
+    private static Side Read(string key, EncodedValue value, bool showsSecrets)
     {
-        var decoded = new EncodedValue(value).Decode(out var problem);
-        if (!showsSecrets && decoded is null && SecretMask.IsDamagedSecret(key, value))
+        var decoded = value.Decode(out var problem);
+        if (!showsSecrets && decoded is null && SecretMask.IsDamagedSecret(key, value.Content))
         {
             problem ??= "damaged: no valid Secret";
         }
 
-        return new(decoded, problem is null ? null : $"{problem}, {value.Length} bytes");
+        return new(decoded, problem is null ? null : $"{problem}, {value.Content.Length} bytes");
     }
 
     /// <summary>A value that has neither is no Kubernetes object.</summary>
@@ -52,7 +53,12 @@ public sealed record ComparedValues(ComparedValues.Side Before, ComparedValues.S
         public string Note { get; init; } = "";
 
         /// <summary>Returns the lines to compare; null if the value is no Kubernetes object.</summary>
-        public string? ToText() =>
-            Decoded is not null ? KubectlYaml.Write(Decoded.Tree) + Note : Problem is null ? null : $"# {Problem}\n";
+        public string? ToText() => Decoded switch
+        {
+            null => Problem is null ? null : $"# {Problem}\n",
+            { Release: { } release } =>
+                $"{KubectlYaml.Write(HelmRelease.Abridge(Decoded.Tree))}# The Helm release, unpacked:\n{KubectlYaml.Write(release)}{Note}",
+            _ => KubectlYaml.Write(Decoded.Tree) + Note,
+        };
     }
 }

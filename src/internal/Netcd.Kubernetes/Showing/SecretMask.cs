@@ -2,7 +2,8 @@ using System.Text.Json.Nodes;
 
 namespace Netcd.Kubernetes.Showing;
 
-/// <summary>Finds the values of a Secret, and replaces them. A key tells a Secret whose value is damaged; it may be empty.</summary>
+/// <summary>Finds the values of a Secret or a Helm release, and replaces them.</summary>
+/// <remarks>A key tells a Secret whose value is damaged; it may be empty.</remarks>
 public static class SecretMask
 {
     public const string Text = "***";
@@ -13,7 +14,9 @@ public static class SecretMask
     public static bool IsNeeded(string key, ReadOnlyMemory<byte> value)
     {
         var encoded = new EncodedValue(value);
-        if (encoded.EncryptionKey is not null || !(HasKeyOfSecret(key) || value.Span.IndexOf("Secret"u8) >= 0))
+        value = encoded.Content;
+        if (encoded.EncryptionKey is not null
+            || !(HasKeyOfSecret(key) || value.Span.IndexOf("Secret"u8) >= 0 || value.Span.IndexOf("sh.helm.release"u8) >= 0))
         {
             return false;
         }
@@ -48,7 +51,8 @@ public static class SecretMask
 
     private static bool HasKeyOfSecret(string key) => key.Split('/') is [_, .., "secrets", _, _];
 
-    private static bool IsSecret(string key, KubernetesObject one) => HasKeyOfSecret(key) || one.Is("v1", "Secret");
+    private static bool IsSecret(string key, KubernetesObject one) =>
+        HasKeyOfSecret(key) || one.Is("v1", "Secret") || HelmRelease.IsIn(one);
 
     /// <summary>Returns the parent of each value, by its path. kubectl, kapp and OpenShift all copy values into annotations.</summary>
     private static Dictionary<(string Part, string Name), JsonObject> FindValues(string key, KubernetesObject? secret)
@@ -60,6 +64,12 @@ public static class SecretMask
             if (secret.Metadata is { } metadata && metadata["annotations"] is not null)
             {
                 Add(metadata, "annotations");
+            }
+
+            if (secret.Release is { } release && release.ContainsKey(HelmRelease.Manifest))
+            {
+                Add(release, HelmRelease.Manifest);
+                Add(release, HelmRelease.Values);
             }
         }
 

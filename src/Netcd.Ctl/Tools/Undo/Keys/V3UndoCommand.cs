@@ -52,13 +52,13 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
         }
 
         var exact = _isExact && registry?.Keys.Decode(prefix) is { } key && wanted.FirstOrDefault() is { } pair
-            ? new ExactUndo(UndoContext.Of(call, registry, source), new StoredObject(key, pair), report)
+            ? new ExactUndo(UndoContext.Of(call, registry, source, report.Decryptor), new StoredObject(key, pair), report)
             : null;
         wanted = exact is null ? wanted : [await exact.CheckAsync()];
 
         var keys = undo.StartKeys.Concat(wanted.Select(static old => old.Key));
         var registries = registry is not null ? [registry] : _isExact ? [] : Registry.ListAmong(client, keys);
-        var live = new LiveObjects(registries);
+        var live = new LiveObjects(registries, report.Decryptor);
         undo.Adapt = live.Adapt;
 
         using var user = new NetcdClient(options);
@@ -82,9 +82,11 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
         }
 
         var isRewind = !_isExact && registries is not [];
+        var (point, isInNamespace) = (source.Point, registry?.Keys.Decode([.. prefix, (byte)'x']) is { Namespace.Length: > 0 });
         var needsRestart = isRewind
-            ? await ConfirmRewindAsync(UndoAsync, isInNamespace: registry?.Keys.Decode([.. prefix, (byte)'x']) is { Namespace.Length: > 0 })
-            : exact is { RestoresUid: true } or { CancelsDeletion: true };
+            ? await new PrefixRewind(call, source, live, report).ConfirmAsync(Name, UndoAsync, isInNamespace)
+            : exact is not null && await exact.NeedsRestartAsync();
+        exact?.AdviseObjectsOfDefinition();
         if (report.IsDryRun)
         {
             await UndoAsync();
@@ -105,7 +107,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
         }
 
         var isRestartDue = !report.IsDryRun && report.Changes > 0 && needsRestart && !pause.RestartsAll;
-        return report.Finish(source.Point, isRestartDue ? UndoSteps.Restart : null);
+        return report.Finish(point, isRestartDue ? UndoSteps.Restart : null);
 
         Task WriteAsync() => !needsRestart ? UndoAsync() : pause.RunAsync(async () =>
         {
@@ -164,62 +166,7 @@ internal sealed class V3UndoCommand(Invocation call, NetcdV3Client client, PastS
                 }
             },
             undo);
-        if (await live.FindRewoundAsync(overwritten) is not [var first, .. var others])
-        {
-            return;
-        }
-
-        var problem = $"{first}, so undo cannot keep its live status{(others is [] ? "" : $", nor that of {others.Count} more")}. With an "
-            + "old status, a finished job may run again, and an operator may miss the change";
-        if (call.Flags.Switch("allow-conflicts"))
-        {
-            report.Note($"Warning: {problem}.");
-        }
-        else
-        {
-            report.Refuse(
-                ExitCode.ServerError, $"{problem}. Revert the change with kubectl. To write the old status too, add --allow-conflicts.");
-        }
-    }
-
-    /// <summary>A forgotten <c>--namespace</c> must not cost all newer objects of the cluster.</summary>
-    /// <param name="undo">Is rehearsed.</param>
-    /// <param name="isInNamespace">Whether the prefix names a namespace, so that a script has not forgotten it.</param>
-    /// <returns>Whether an object would come back that the garbage collector knows as deleted.</returns>
-    private async Task<bool> ConfirmRewindAsync(Func<Task> undo, bool isInNamespace)
-    {
-        report.Note($"Warning: {SingleLine.Escape(Name)} has Kubernetes objects. Without --namespace, undo rewinds all of them, "
-            + "unchecked, and deletes newer ones past their finalizers. To bring back only deleted objects, add --namespace.");
-        var counts = new Dictionary<string, long> { ["create"] = 0, ["overwrite"] = 0, ["delete"] = 0 };
-        var revives = false;
-        await report.RehearseAsync(
-            (_, present, wanted) =>
-            {
-                counts[present is null ? "create" : wanted is null ? "delete" : "overwrite"]++;
-                revives = revives || (wanted is not null && (present is null || LifeOf(present) != LifeOf(wanted)));
-            },
-            undo);
-        var console = call.Console;
-        var mayAsk = console.IsErrorTerminal && console.IsInputTerminal;
-        if (report.IsDryRun || call.Flags.Switch("yes") || counts.Values.Sum() == 0 || (isInNamespace && !mayAsk))
-        {
-            return revives;
-        }
-
-        var summary = string.Join(", ", counts.Select(static one => $"{one.Key} {Pluralizer.Keys(one.Value)}"));
-        if (!mayAsk)
-        {
-            report.Refuse(ExitCode.BadArguments, $"this would {summary}. If that is meant, add --yes.");
-        }
-
-        console.Confirm($"This will {summary}.");
-        return revives;
-
-        static (string Uid, bool IsTerminating) LifeOf(byte[] value)
-        {
-            var stored = Read(value);
-            return (stored.Uid, stored.IsTerminating);
-        }
+        await live.RefuseOldStatusAsync(overwritten, call.Flags.Switch("allow-conflicts"), report);
     }
 
     private static StoredObject Read(byte[] value) => new(key: default, new() { Value = UnsafeByteOperations.UnsafeWrap(value) });

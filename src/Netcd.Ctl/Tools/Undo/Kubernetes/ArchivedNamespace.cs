@@ -21,7 +21,7 @@ internal sealed record ArchivedNamespace(PastPoint Point, IReadOnlyList<StoredOb
     public static async Task<ArchivedNamespace> ReadAsync(PastSource source, Registry registry, ObjectKey space)
     {
         var point = source.Point;
-        var objects = (await registry.Keys.ReadAsync(source, registry.Keys.Select(key => key == space || key.Namespace == space.Name)))
+        var objects = (await registry.Keys.ReadAsync(source, registry.Keys.SelectNamespace(space, withEphemeral: true)))
             .Select(static one => one.Key.Resource == ObjectKey.Events ? new StoredObject(one.Key, new KeyValue()) : one)
             .OrderBy(one => one.Key != space).ToList();
         return objects.Find(one => one.Key == space) switch

@@ -23,6 +23,13 @@ internal sealed class ClaimRules(UndoContext context, ArchivedNamespace archived
         ? new ObjectKey(ObjectKey.Claims, holder["namespace"]?.Text ?? "", holder["name"]?.Text ?? "")
         : null;
 
+    /// <summary>Returns the claim that a volume is bound to, if that is gone and Kubernetes would therefore delete the data.</summary>
+    public static async Task<ObjectKey?> FindLostHolderAsync(Registry registry, StoredObject volume) =>
+        IsReclaimed(volume) && HolderOf(volume) is { } holder && HolderUidOf(volume) is { Length: > 0 } uid
+        && await registry.GetAsync(holder) is var claim && (claim is null || (claim.IsReadable && claim.Uid != uid))
+            ? holder
+            : null;
+
     public async Task ApplyAsync(IReadOnlyList<PlannedObject> objects)
     {
         var replaced = new List<PlannedObject>();

@@ -4,20 +4,26 @@ using Netcd.Ctl.Tools.Past;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
-/// <summary>Finds the point in time just before the last deletion of a namespace, or of some of its objects.</summary>
-/// <remarks>A snapshot may have been saved before the deletion. Its end is then that point.</remarks>
-internal sealed class DeletionSearch(PastSource source, Registry registry, ObjectKey space)
+/// <summary>Finds the point in time just before the last deletion of a namespace, or of some objects.</summary>
+/// <remarks>
+/// A snapshot may have been saved before the deletion. Its end is then that point. For cluster-scoped objects alone, the namespace has an
+/// empty name.
+/// </remarks>
+internal sealed class DeletionSearch(PastSource source, Registry registry, ObjectKey space, IReadOnlyList<ObjectKey> targets)
 {
     private readonly Dictionary<ObjectKey, Deletion> _found = [];
 
     /// <summary>The changes that the search has read: the deletion, and the ten minutes before it.</summary>
-    public NamespaceHistory History { get; } = new(registry, space);
+    public NamespaceHistory History { get; } = new(registry, space, targets);
 
     /// <summary>Whether the result is the end of a source that lacks the deletion.</summary>
     public bool IsAtEnd { get; private set; }
 
+    /// <summary>Whether the source has a deletion of any target.</summary>
+    public bool HasFoundDeletion { get; private set; }
+
     /// <exception cref="CommandException">The source has no such point.</exception>
-    public async Task<PastPoint> RunAsync(IReadOnlyList<ObjectKey> targets)
+    public async Task<PastPoint> RunAsync()
     {
         var createdAt = await registry.GetAsync(targets).Where(static one => !one.IsTerminating)
             .ToDictionaryAsync(static one => one.Key, static one => one.Pair.CreateRevision);
@@ -45,14 +51,15 @@ internal sealed class DeletionSearch(PastSource source, Registry registry, Objec
             _found.Count == targets.Count ? _found.Values.Min(deletion => StartOf(deletion).Time) - NamespaceHistory.Mistake : null;
     }
 
-    private static string Describe(ObjectKey key) => key.Namespace == "" ? $"namespace {key.Name}" : SingleLine.Escape(key.KindAndName);
+    private static string Describe(ObjectKey key) =>
+        key.Resource == ObjectKey.Namespaces ? $"namespace {key.Name}" : SingleLine.Escape(key.KindAndName);
 
     /// <summary>Looks at the period that was just read, and at its end.</summary>
-    private async Task ExamineAsync(List<ObjectKey> targets, Dictionary<ObjectKey, long> createdAt)
+    private async Task ExamineAsync(List<ObjectKey> open, Dictionary<ObjectKey, long> createdAt)
     {
-        var active = targets is [] ? [] : (await registry.Keys.ReadAsync(source, registry.Keys.Select(targets)))
+        var active = open is [] ? [] : (await registry.Keys.ReadAsync(source, registry.Keys.Select(open)))
             .Where(static one => !one.IsTerminating).ToDictionary(static one => one.Key);
-        foreach (var key in targets)
+        foreach (var key in open)
         {
             var last = active.GetValueOrDefault(key);
             var isDeletedLater = last is not null && last.Pair.CreateRevision != createdAt.GetValueOrDefault(key);
@@ -66,6 +73,7 @@ internal sealed class DeletionSearch(PastSource source, Registry registry, Objec
             if (!isDeletedLater && History.DeletionsOf(key).FirstOrDefault() is { } deletion)
             {
                 _found[key] = deletion;
+                HasFoundDeletion = true;
             }
             else if (last is not null && !source.IsCurrent)
             {
@@ -88,15 +96,15 @@ internal sealed class DeletionSearch(PastSource source, Registry registry, Objec
             : point;
     }
 
-    private CommandException NotFound(ObjectKey key, bool exists) => CommandException.Usage((exists, key.Namespace) switch
+    private CommandException NotFound(ObjectKey key, bool exists) => CommandException.Usage((exists, key.Resource) switch
     {
-        (true, "") => $"namespace {space.Name} exists, and {source.Name} has no deletion of it. To put back objects that were deleted "
-            + "from it, name them with --only, or give a point in time before that with --at or --revision; "
+        (true, ObjectKey.Namespaces) => $"namespace {key.Name} exists, and {source.Name} has no deletion of it. To put back objects that "
+            + "were deleted from it, name them with --only, or give a point in time before that with --at or --revision; "
             + $"\"netcdctl archive changes --namespace {space.Name}\" lists both",
-        (true, _) => $"{Describe(key)} exists, and {source.Name} has no deletion of it. To revert a change, undo its key with --exact",
-        (false, "") => $"{source.Name} has no deletion of {registry.Prefix}{space} since {source.Oldest}. Check the name and the API "
-            + "server's --etcd-prefix",
+        (true, _) => $"{Describe(key)} exists, and {source.Name} has no deletion of it. To revert a change, add --at or --revision",
+        (false, ObjectKey.Namespaces) => $"{source.Name} has no deletion of {registry.Prefix}{key} since {source.Oldest}. Check the name "
+            + "and the API server's --etcd-prefix",
         _ => $"{source.Name} has no deletion of {Describe(key)} since {source.Oldest}. Check the kind and the name against "
-            + $"\"netcdctl archive changes --namespace {space.Name}\"",
+            + $"\"netcdctl archive changes {(space.Name == "" ? "--all-namespaces" : $"--namespace {space.Name}")}\"",
     } + source.OtherSources);
 }

@@ -5,7 +5,7 @@ using Netcd.Ctl.Tools.Past;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
-/// <summary>The checks of <c>undo --exact</c> on a Kubernetes object. Unlike the undo of a namespace, it may overwrite it.</summary>
+/// <summary>The checks of an undo of one Kubernetes object. Unlike the undo of a namespace, it may overwrite it.</summary>
 internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoReport report)
 {
     private const string Terminating = "it was already being deleted then, so Kubernetes would finish the deletion";
@@ -31,7 +31,7 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
             return wanted.Pair; // Only a dry run gets here.
         }
 
-        if (present?.Pair.Value == wanted.Pair.Value)
+        if (present is not null && context.Decryptor.ReadAlike(present.Pair, wanted.Pair))
         {
             return wanted.Pair;
         }
@@ -79,6 +79,28 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
         return _planned.Wanted.Pair;
     }
 
+    /// <summary>Returns whether the controller manager must be restarted. It may move the source on.</summary>
+    public async Task<bool> NeedsRestartAsync()
+    {
+        var restart = new RestartCheck(context);
+        if (RestoresUid)
+        {
+            restart.Add(wanted);
+        }
+
+        return CancelsDeletion || await restart.IsNeededAsync(_alone.Point, mayMove: true);
+    }
+
+    /// <summary>For <c>--exact</c>, which changes one key.</summary>
+    public void AdviseObjectsOfDefinition()
+    {
+        if ((RestoresUid || CancelsDeletion) && wanted.Key.Resource == ObjectKey.Definitions)
+        {
+            report.Note("Note: --exact puts back only the definition. For its objects too, run:\n"
+                + $"  {context.Steps.UndoObject(wanted.Key, _alone.Point.Revision)}");
+        }
+    }
+
     public async Task WriteAsync(Func<Task> write)
     {
         var checkedNote = _planned.Note;
@@ -116,9 +138,7 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
     /// <summary>The volume may have been retained since, or bound to a new claim.</summary>
     private async Task CheckReclaimAsync()
     {
-        if (wanted.Key.Resource == ObjectKey.Volumes && ClaimRules.IsReclaimed(wanted) && ClaimRules.HolderOf(wanted) is { } holder
-            && ClaimRules.HolderUidOf(wanted) is { Length: > 0 } uid
-            && await context.Registry.GetAsync(holder) is var claim && (claim is null || (claim.IsReadable && claim.Uid != uid)))
+        if (wanted.Key.Resource == ObjectKey.Volumes && await ClaimRules.FindLostHolderAsync(context.Registry, wanted) is { } holder)
         {
             Conflict($"its claim {holder.Namespace}/{holder.Name} of that time is gone, so its reclaim policy would delete the data. "
                 + "Put the claim back first");
@@ -168,7 +188,7 @@ internal sealed class ExactUndo(UndoContext context, StoredObject wanted, UndoRe
             steps.Add(
                 "Instead, delete the new object, which deletes what it owns, and put back the old one:",
                 UndoSteps.Kubectl(["delete", key.KindAndName, .. key.Namespace == "" ? [] : new[] { "--namespace", key.Namespace }]),
-                key.Namespace == "" ? steps.UndoKey(key, revision) : steps.UndoNamespace(key.Namespace, revision, key));
+                key.Namespace == "" ? steps.UndoObject(key, revision) : steps.UndoNamespace(key.Namespace, revision, key));
         }
     }
 

@@ -9,32 +9,53 @@ namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
 /// <summary>Finds the objects that an undo of keys overwrites, and makes each write a <see cref="LiveUpdate"/>.</summary>
 /// <param name="registries">The API servers that the keys may belong to.</param>
-internal sealed class LiveObjects(IReadOnlyList<Registry> registries)
+/// <param name="decryptor">Tells a value that only has another key.</param>
+internal sealed class LiveObjects(IReadOnlyList<Registry> registries, Decryptor decryptor)
 {
     private readonly Dictionary<(Registry, string Resource), bool> _hasStatus = [];
 
     /// <summary>Returns what to write for a key that the cluster has.</summary>
-    public KeyValue Adapt(KeyValue present, KeyValue wanted) => present.Value != wanted.Value && Identify(present.Key) is var (_, key)
-        ? LiveUpdate.Of(new(key, present), new(key, wanted)).Pair
-        : wanted;
+    public KeyValue Adapt(KeyValue present, KeyValue wanted) =>
+        present.Value == wanted.Value || Identify(present.Key) is not var (_, key) ? wanted
+        : decryptor.ReadAlike(present, wanted) ? new(wanted) { Value = present.Value }
+        : LiveUpdate.Of(new(key, present), new(key, wanted)).Pair;
 
-    /// <summary>Names the objects among some overwritten keys whose status would be rewound, each with the reason.</summary>
-    public async Task<List<string>> FindRewoundAsync(IEnumerable<(ByteString Key, string Obstacle)> overwritten)
+    /// <summary>Refuses to rewind the status of objects.</summary>
+    /// <param name="overwritten">Keys whose live status cannot be kept, each with the reason.</param>
+    /// <param name="allowsConflicts">Whether it only warns.</param>
+    /// <param name="report">Gets the refusal.</param>
+    public async Task RefuseOldStatusAsync(
+        IEnumerable<(ByteString Key, string Obstacle)> overwritten, bool allowsConflicts, UndoReport report)
     {
         var rewound = new List<string>();
         foreach (var (path, obstacle) in overwritten)
         {
             if (Identify(path) is var (registry, key) && await HasStatusAsync(registry, key))
             {
-                rewound.Add(SingleLine.Escape($"{key.KindAndName}{(key.Namespace == "" ? "" : $" in {key.Namespace}")} is {obstacle}"));
+                rewound.Add(SingleLine.Escape($"{key.FullName} is {obstacle}"));
             }
         }
 
-        return rewound;
+        if (rewound is not [var first, .. var others])
+        {
+            return;
+        }
+
+        var problem = $"{first}, so undo cannot keep its live status{(others is [] ? "" : $", nor that of {others.Count} more")}. With an "
+            + "old status, a finished job may run again, and an operator may miss the change";
+        if (allowsConflicts)
+        {
+            report.Note($"Warning: {problem}.");
+        }
+        else
+        {
+            report.Refuse(
+                ExitCode.ServerError, $"{problem}. Revert the change with kubectl. To write the old status too, add --allow-conflicts.");
+        }
     }
 
     /// <summary>The longest prefix wins.</summary>
-    private (Registry Registry, ObjectKey Key)? Identify(ByteString path)
+    public (Registry Registry, ObjectKey Key)? Identify(ByteString path)
     {
         foreach (var registry in registries.OrderByDescending(static one => one.Prefix.Length))
         {

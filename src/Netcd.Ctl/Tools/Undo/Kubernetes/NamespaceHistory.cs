@@ -17,7 +17,7 @@ internal sealed record Deletion(ObjectKey Key, string Uid, long ModRevision, Pas
 }
 
 /// <summary>The creations and deletions in a namespace, and of what may own its objects. It keeps no value.</summary>
-internal sealed class NamespaceHistory(Registry registry, ObjectKey space)
+internal sealed class NamespaceHistory(Registry registry, ObjectKey space, IReadOnlyList<ObjectKey> targets)
 {
     /// <summary>How long before the namespace an object may have been deleted by the same mistake.</summary>
     public static readonly TimeSpan Mistake = TimeSpan.FromMinutes(10);
@@ -31,7 +31,9 @@ internal sealed class NamespaceHistory(Registry registry, ObjectKey space)
     private readonly List<long> _activeAt = [];
 
     public KeySelection Keys => registry.Keys.Select(
-        key => key.Namespace == "" ? key.Resource != ObjectKey.Nodes : key.Namespace == space.Name && !key.IsEphemeral);
+        key => key.Namespace == ""
+            ? key.Resource != ObjectKey.Nodes || targets.Contains(key)
+            : key.Namespace == space.Name && !key.IsEphemeral);
 
     public IEnumerable<Deletion> Deletions => _deletions.Values.SelectMany(static deletions => deletions);
 

@@ -7,9 +7,9 @@ namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 /// <param name="context">The undo.</param>
 /// <param name="archived">The namespace.</param>
 /// <param name="history">Null if the user has chosen the point in time.</param>
-/// <param name="only">The objects of <c>--only</c>; empty for all.</param>
+/// <param name="only">The chosen objects; empty for all.</param>
 internal sealed class NamespacePlan(
-    UndoContext context, ArchivedNamespace archived, NamespaceHistory? history, IReadOnlyList<ObjectKey> only)
+    UndoContext context, ArchivedNamespace archived, NamespaceHistory? history, IReadOnlySet<ObjectKey> only)
 {
     private readonly List<PlannedObject> _objects = [.. archived.Objects.Select(static one => new PlannedObject(one))];
     private readonly HashSet<string> _missingUids = [.. archived.Objects.Select(static one => one.Uid).Where(static uid => uid != "")];
@@ -84,20 +84,11 @@ internal sealed class NamespacePlan(
     }
 
     /// <summary>Narrows the plan to the named objects, and all that they own.</summary>
-    /// <exception cref="CommandException">The source lacks one.</exception>
     private void Select()
     {
-        if (only is [])
+        if (only.Count == 0)
         {
             return;
-        }
-
-        if (only.Except(_objects.Select(static one => one.Key)).ToList() is [var unknown, ..])
-        {
-            throw CommandException.Usage(
-                $"{context.Source.Name} has no {SingleLine.Escape(unknown.KindAndName)} in namespace {archived.Key.Name} at "
-                    + $"{archived.Point}. Check the kind and the name against "
-                    + $"\"netcdctl archive changes --namespace {archived.Key.Name}\"");
         }
 
         var dependents = Dependencies.ByOwner(_objects);
@@ -129,7 +120,7 @@ internal sealed class NamespacePlan(
     /// <summary>After an earlier undo, the namespace has lived on. What it has lost since is not part of that deletion.</summary>
     private void HoldOutdated()
     {
-        if (history is null || only is not [] || !_objects[0].IsSameObject)
+        if (history is null || only.Count > 0 || !_objects[0].IsSameObject)
         {
             return;
         }
@@ -152,7 +143,7 @@ internal sealed class NamespacePlan(
     /// <summary>Objects share a command if one revision has the last version of each.</summary>
     private async Task AdviseEarlierDeletionsAsync()
     {
-        var earlier = only is [] ? history?.DeletedBefore(archived) ?? [] : [];
+        var earlier = only.Count == 0 ? history?.DeletedBefore(archived) ?? [] : [];
         var present = await context.Registry.GetAsync(earlier.Select(static one => one.Key)).Where(static one => !one.IsTerminating)
             .Select(static one => one.Key).ToHashSetAsync();
         var groups = new List<(long Revision, List<ObjectKey> Keys)>();

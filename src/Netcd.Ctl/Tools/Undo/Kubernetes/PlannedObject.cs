@@ -7,6 +7,9 @@ internal enum UndoState
 {
     Create,
 
+    /// <summary>It is named, and has changed.</summary>
+    Update,
+
     /// <summary>It was never deleted.</summary>
     Kept,
 
@@ -35,6 +38,9 @@ internal sealed class PlannedObject(StoredObject archived)
 
     /// <summary>Whether the cluster has this very object, and no other of its name.</summary>
     public bool IsSameObject => Present is { IsReadable: true } ? Present.Uid == Wanted.Uid : Present?.Pair.Value == Wanted.Pair.Value;
+
+    /// <summary>Whether an earlier run has brought it back.</summary>
+    public bool IsBack => State == UndoState.Exists && IsSameObject && Present?.Pair.CreateRevision != Wanted.Pair.CreateRevision;
 
     /// <summary>False if <c>--only</c> names neither it nor an owner.</summary>
     public bool IsSelected { get; private set; } = true;

@@ -13,14 +13,16 @@ namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 /// <param name="keys">The API server's keys.</param>
 internal sealed class Registry(NetcdV3Client client, RegistryKeys keys)
 {
-    /// <summary>Every API server has this key below its prefix, and refuses to delete it.</summary>
-    public const string Marker = "namespaces/kube-system";
+    private const string Marker = RegistryKeys.Marker;
 
     public NetcdV3Client Client => client;
 
     public RegistryKeys Keys => keys;
 
     public string Prefix => keys.Prefix;
+
+    /// <summary>What an undo is about to write, or to delete if it is null. While it checks, a read of one key returns that.</summary>
+    public Dictionary<ObjectKey, StoredObject?> Planned { get; } = [];
 
     /// <summary>Returns the API server that a key or prefix lies below; null if there is none that the user may see.</summary>
     /// <remarks>It looks in the cluster, and then in the source, because the mistake may have deleted the marker too.</remarks>
@@ -58,8 +60,9 @@ internal sealed class Registry(NetcdV3Client client, RegistryKeys keys)
 
     public static RequestOp Put(StoredObject value) => new() { RequestPut = new() { Key = value.Pair.Key, Value = value.Pair.Value } };
 
-    public async Task<StoredObject?> GetAsync(ObjectKey key) =>
-        (await client.Keys.RangeAsync(new() { Key = keys.Encode(key) })).Kvs is [var pair] ? new StoredObject(key, pair) : null;
+    public async Task<StoredObject?> GetAsync(ObjectKey key) => Planned.TryGetValue(key, out var planned) ? planned
+        : (await client.Keys.RangeAsync(new() { Key = keys.Encode(key) })).Kvs is [var pair] ? new StoredObject(key, pair)
+        : null;
 
     /// <summary>Lists a resource in one namespace, or in all if that is empty.</summary>
     public async IAsyncEnumerable<StoredObject> ListAsync(string resource, string space)

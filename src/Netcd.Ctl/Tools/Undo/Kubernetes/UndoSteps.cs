@@ -22,7 +22,10 @@ internal sealed partial class UndoSteps(Invocation call, RegistryKeys keys)
     ];
 
     private static readonly string[] SourceFlags =
-        ["backup-url", "backup-key-file", "history", "kept", "include-deleted", "snapshot", "skip-hash-check", "other-cluster"];
+    [
+        "backup-url", "backup-key-file", "history", "kept", "include-deleted", "snapshot", "skip-hash-check", "other-cluster",
+        "encryption-provider-config",
+    ];
 
     private readonly List<string> _lines = [];
 
@@ -45,6 +48,8 @@ internal sealed partial class UndoSteps(Invocation call, RegistryKeys keys)
     public void Clear() => _lines.Clear();
 
     public string UndoKey(ObjectKey key, long revision) => Undo([keys.PathOf(key), "--exact", "--revision", $"{revision}"]);
+
+    public string UndoObject(ObjectKey key, long revision) => Undo([keys.Prefix, "--only", key.FullName, "--revision", $"{revision}"]);
 
     public string UndoNamespace(string name, long revision, params IEnumerable<ObjectKey> only) => Undo(
     [

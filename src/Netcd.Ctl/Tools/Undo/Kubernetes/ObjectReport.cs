@@ -3,8 +3,8 @@ using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
-/// <summary>Prints the objects of a namespace by kind, with what an undo has done to each, or would do. It prints no value.</summary>
-internal sealed class NamespaceReport(Invocation call, UndoContext context, UndoReport checks)
+/// <summary>Prints objects by kind, with what an undo has done to each, or would do. Only a dry run prints values.</summary>
+internal sealed class ObjectReport(Invocation call, UndoContext context, UndoReport checks, bool namesNamespaces)
 {
     /// <summary>With JSON, the output has only the objects.</summary>
     public void Say(string line)
@@ -14,7 +14,7 @@ internal sealed class NamespaceReport(Invocation call, UndoContext context, Undo
         output.Flush();
     }
 
-    public int Finish(List<PlannedObject> objects, bool restartsManager)
+    public int Finish(List<PlannedObject> objects, bool isRestartDue)
     {
         if (call.WantsJson)
         {
@@ -31,8 +31,13 @@ internal sealed class NamespaceReport(Invocation call, UndoContext context, Undo
             Say($"Encrypted at rest: {Count(encrypted)}. Their owners are unknown, so a running operator may recreate one first.");
         }
 
-        Say("This restores objects, not the contents of volumes.");
-        Say(checks.IsDryRun ? $"{Count(created.Count)} would be put back. Nothing was changed." : $"{Count(created.Count)} put back.");
+        var reverted = objects.Count(static one => one.State == UndoState.Update);
+        if (created is not [] || reverted == 0)
+        {
+            Say("This restores objects, not the contents of volumes.");
+        }
+
+        Say($"{Count(created.Count + reverted)} {(checks.IsDryRun ? "would be put back. Nothing was changed" : "put back")}.");
         context.Steps.Lines.ToList().ForEach(checks.Note);
         if (checks.IsDryRun)
         {
@@ -43,16 +48,13 @@ internal sealed class NamespaceReport(Invocation call, UndoContext context, Undo
         string[] errors = failed > 0 ? [$"Error:  {Count(failed)} could not be put back. The output says why."]
             : context.Steps.AreRequired ? ["Error:  not everything is back. The output has the steps."]
             : [];
-
-        // An earlier run may have been interrupted before it said so.
-        var isRestartDue = objects.Exists(static one => one.CreatedAt > 0 || (one.State == UndoState.Exists && one.IsSameObject));
-        return checks.End(errors, isRestartDue && !restartsManager ? UndoSteps.Restart : null);
+        return checks.End(errors, isRestartDue ? UndoSteps.Restart : null);
     }
 
     private static string Count(int objects) => Pluralizer.Of(objects, "object", "objects");
 
     private static IEnumerable<IGrouping<string, PlannedObject>> ByKind(IEnumerable<PlannedObject> objects) => objects
-        .OrderBy(static one => one.Key.Namespace.Length).ThenBy(static one => one.Key.Kind, StringComparer.Ordinal)
+        .OrderBy(static one => one.Key.Namespace != "").ThenBy(static one => one.Key.Kind, StringComparer.Ordinal)
         .GroupBy(static one => SingleLine.Escape(one.Key.Kind));
 
     private void PrintByKind(List<PlannedObject> objects)
@@ -64,8 +66,14 @@ internal sealed class NamespaceReport(Invocation call, UndoContext context, Undo
             output.WriteLine(kind.Key);
             foreach (var one in kind)
             {
-                var sign = one.State switch { UndoState.Create => '+', UndoState.Exists => '=', _ => '!' };
-                output.WriteLine($"  {sign} {SingleLine.Escape(one.Note == "" ? one.Key.Name : $"{one.Key.Name}: {one.Note}")}");
+                var sign = one.State switch { UndoState.Create => '+', UndoState.Update => '~', UndoState.Exists => '=', _ => '!' };
+                var name = namesNamespaces && one.Key.Namespace != "" ? $"{one.Key.Name} in {one.Key.Namespace}" : one.Key.Name;
+                output.WriteLine($"  {sign} {SingleLine.Escape(one.Note == "" ? name : $"{name}: {one.Note}")}");
+                if (checks.IsDryRun && one is { State: UndoState.Update, Present: { } present })
+                {
+                    var diff = checks.Compare(present.Pair.Key, present.Pair.Value.ToByteArray(), one.Wanted.Pair.Value.ToByteArray());
+                    UnifiedDiff.Print(call.Console, diff.ToLines(), indent: "    ");
+                }
             }
         }
 
@@ -81,6 +89,7 @@ internal sealed class NamespaceReport(Invocation call, UndoContext context, Undo
         json.WriteString("action", planned.State switch
         {
             UndoState.Create => "create",
+            UndoState.Update => "update",
             UndoState.Kept => "kept",
             UndoState.Exists => "exists",
             UndoState.LeftOut => "leftOut",
@@ -88,6 +97,7 @@ internal sealed class NamespaceReport(Invocation call, UndoContext context, Undo
         });
         json.WriteString("key", RawText.Printable(context.Registry.Keys.PathOf(planned.Key)));
         json.WriteString("kind", RawText.Printable(planned.Key.Kind));
+        json.WriteString("namespace", RawText.Printable(planned.Key.Namespace));
         json.WriteString("name", RawText.Printable(planned.Key.Name));
         json.WriteString("note", RawText.Printable(planned.Note));
     });

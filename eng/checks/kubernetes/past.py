@@ -6,7 +6,8 @@ import json
 import os
 import re
 import time
-from datetime import datetime, timezone
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
 from typing import Any
 
 from api import Api
@@ -18,7 +19,12 @@ from undo import CONTROLLER_FLAGS, KUBECONFIG, connection, workload
 PAGE = "past.md"
 SAMPLES = REPOSITORY / "artifacts/kubernetes-types/usr/share/gocode/src/k8s.io/api/testdata/HEAD"
 UID = re.compile(r"^metadata:\n(?:(?: .*)?\n)*?  uid: (.*)", re.M)
-BACKUP = "--backup-url $PWD/backup"
+COMMAND_CHARACTERS_MAX, PAGE_WORDS_MAX = 70, 800
+PROVIDERS = {"aescbc": ["secrets"], "secretbox": ["configmaps"], "aesgcm": ["serviceaccounts", "queues.example.com"]}
+CHART = {
+    "Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.2.3\n",
+    "templates/secret.yaml": "{apiVersion: v1, kind: Secret, metadata: {name: shop}, stringData: {token: {{ .Values.token }} }}\n",
+}
 OBJECTS = r"""
 kubectl create namespace prod
 k() { kubectl --namespace prod "$@"; }
@@ -36,9 +42,11 @@ k create quota small --hard pods=100,services=10
 k create role reader --verb get --resource pods
 k create rolebinding reader --role reader --user alice
 k apply --filename objects.json
-kubectl wait --for condition=established crd/dbs.example.com
+kubectl wait --for condition=established crd/dbs.example.com crd/queues.example.com
 echo '{"apiVersion": "example.com/v1", "kind": "Db", "metadata": {"name": "orders"}, "spec": {"size": 1.5, "tags": [1, true, "2"]}}' |
   k apply --filename -
+echo '{"apiVersion": "example.com/v1", "kind": "Queue", "metadata": {"name": "mail"}}' | kubectl apply --filename -
+helm install shop ./chart --namespace prod --set token=first-token
 """
 
 
@@ -79,6 +87,22 @@ def more_objects() -> list[dict[str, Any]]:
     ]
 
 
+def write_encryption(path: Path) -> None:
+    """Each provider has a second key, which encrypts nothing."""
+    def keys() -> list[dict[str, str]]:
+        return [{"name": name, "secret": base64.b64encode(os.urandom(32)).decode()} for name in ("new", "old")]
+
+    path.write_text(json.dumps({
+        "apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration",
+        "resources": [{"resources": names, "providers": [{provider: {"keys": keys()}}]} for provider, names in PROVIDERS.items()]}))
+
+
+def check_page() -> None:
+    page = (REPOSITORY / "docs" / PAGE).read_text()
+    commands = "".join(re.findall(r"^```sh.*?\n(.*?)^```", page, re.M | re.S)).splitlines()
+    require(max(map(len, commands)) <= COMMAND_CHARACTERS_MAX and len(page.split()) <= PAGE_WORDS_MAX, "the page or a command is too long")
+
+
 def require_equal(expected: dict[str, str], shown: dict[str, str], what: str) -> None:
     different = [
         line for name in sorted(expected.keys() | shown.keys())
@@ -87,48 +111,115 @@ def require_equal(expected: dict[str, str], shown: dict[str, str], what: str) ->
 
 
 class Past:
-    def __init__(self, machine: Machine, api: Api) -> None:
+    def __init__(self, machine: Machine, api: Api, encryption: Path) -> None:
         self._machine, self._api = machine, api
+        self._zone_hours = 12 - datetime.now(UTC).hour  # There it is about noon, so the day does not change.
+        self._times: dict[str, str] = {}
+        self._variables = f"export TZ=Etc/GMT{-self._zone_hours:+}\n" + commands_below("Set up once", PAGE).replace(
+            "s3://bucket/prod", "$PWD/backup").replace("/etc/kubernetes/enc.yaml", str(encryption))
         (machine.home / "bin/netcdctl").symlink_to(os.environ["NETCDCTL_PROGRAM"])
 
     def run(self) -> None:
         (self._machine.home / "objects.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": more_objects()}))
         (self._machine.home / "bytes").write_bytes(bytes(range(256)))
-        self._shell(OBJECTS + f"netcd backup-agent {BACKUP} --data-dir agent >agent.log 2>&1 &")
+        (self._machine.home / "backup.key").write_text(os.urandom(32).hex())
+        (self._machine.home / "chart/templates").mkdir(parents=True)
+        for name, text in CHART.items():
+            (self._machine.home / "chart" / name).write_text(text)
+        self._shell(OBJECTS + "netcd backup-agent --backup-url $PWD/backup --backup-key-file backup.key --data-dir agent >agent.log 2>&1 &")
         wait_until("the pods", lambda: self._shell("kubectl --namespace prod get pods --output name").count("pod/web-") == 2)
         self._wait_for_backup()
-        self._follow_the_page()
+        self._find_the_change()
+        self._read_secrets()
+        self._patch_and_undo()
+        self._undo_definitions()
         self._apply_the_export()
         self._compare_cluster()
         self._compare_samples()
 
-    def _follow_the_page(self) -> None:
-        before = datetime.now(timezone.utc).isoformat(timespec="milliseconds")
-        time.sleep(2)  # The agent times a write when it arrives.
+    def _find_the_change(self) -> None:
+        self._mark("14:00")
         self._shell("kubectl --namespace prod set image deployment/web web=registry.example.com/web:1.5")
         self._shell("""kubectl --namespace prod patch secret db --patch '{"stringData": {"password": "other"}}'""")
+        self._shell("helm upgrade shop ./chart --namespace prod --set token=second-token")
         wait_until("the rollout", lambda: "web:1.5" in self._shell("kubectl --namespace prod get replicasets --output wide"))
         self._wait_for_backup()
-
-        def follow(heading: str) -> str:
-            commands = re.sub(r"^backup=.*\n", "", commands_below(heading, PAGE)).replace("2026-03-01T14:24:00Z", before)
-            return self._shell(f'backup="{BACKUP}"\n{commands}')
-
-        require("UPDATE deployments/web\n" in follow("Find the change"), "the list lacks the change")
+        listed = self._follow("Find the change")
+        changes = set(re.findall(r"revision \d+  (.*)", listed))
+        made = {"UPDATE deployments/web  via kubectl-set", "UPDATE secrets/db  via kubectl-patch", "UPDATE secrets/shop  via helm"}
+        require(made <= changes and all("secrets/sh.helm" in one for one in changes - made), f"the list is not what people did: {listed}")
+        require(re.search(r"Left out \d+ changes: .*controller owns.*only the status", listed), f"the rest is not counted: {listed}")
+        diff = self._follow("See the diff")
         change = "\n".join(re.findall(r"^(?:[-+] | {5}).*", (REPOSITORY / "docs" / PAGE).read_text(), re.M))
-        require(change in follow("See the diff"), "the diff differs from the page's")
-        whole = self._shell(f"netcdctl diff /registry/ --namespace prod {BACKUP} --at {before}")
-        require("+  password: '*** (after)'" in whole and base64.b64encode(b"hunter2").decode() not in whole, "the Secret is not masked")
-        require("+      - image: registry.example.com/web:1.4" in follow("Undo just that"), "the dry run shows no diff")
-        columns = r"'custom-columns=A:..image,B:..deployment\.kubernetes\.io/revision'"
-        wait_until("the old version", lambda: re.search("web:1.4 +3", self._shell(f"kubectl -n prod get replicasets -o {columns}")))
-        require("web:1.4" in self._shell("kubectl --namespace prod get deployment/web --output wide"), "the Deployment is not as it was")
+        require(change in diff and "+++ deployments/web in prod, now, via kubectl-set\n" in diff, f"the diff is not the page's: {diff}")
+        report("the page lists what people have changed, and who, and shows the Deployment's diff")
+
+    def _read_secrets(self) -> None:
+        masked = self._shell(f"netcdctl diff --namespace prod --at {self._times['14:00']}")
+        require("+  password: '*** (after)'" in masked and "+chart: shop-1.2.3" in masked, f"the diff lacks a Secret: {masked}")
+        require(not re.search("aHVudGVyMg|b3RoZXI|second-token|c2Vjb25kLXRva2Vu", masked), "a Secret is not masked")
+        shown = self._follow("Read Secrets and Helm releases")
+        manifest = self._shell("helm get manifest shop --namespace prod").strip().splitlines()
+        expected = ["\n  password: aHVudGVyMg==", "+  password: b3RoZXI=", "+values:\n+  token: second-token"]
+        require(all(part in shown for part in [*expected, *(f"+  {line}" for line in manifest)]), f"a Secret is not shown: {shown}")
+        report("encrypted Secrets and the Helm release are masked, and are shown on request")
+
+    def _patch_and_undo(self) -> None:
+        """The API server compares the texts of a patch as bytes."""
+        def read_web() -> Any:
+            return self._api.call("GET", "/apis/apps/v1/namespaces/prod/deployments/web")
+
+        self._shell("""kubectl -n prod annotate deploy/web 'example.com/a~b=<é> & "c"\t\U0001f600'""")
+        self._shell("kubectl -n prod set env deploy/web 'A=x && y'")
+        self._mark("14:30")
+        self._shell("kubectl -n prod label deploy/web later=kept; kubectl -n prod set resources deploy/web --limits memory=1Gi")
+        self._wait_for_backup()
+        self._follow("Revert one change, and keep the later ones")
+        web = read_web()
+        container = web["spec"]["template"]["spec"]["containers"][0]
+        require(container["image"].endswith(":1.4") and "env" not in container and "example.com/a~b" not in web["metadata"]["annotations"],
+                f"the patch has not reverted the change: {web}")
+        require(container["resources"]["limits"]["memory"] == "1Gi" and "later" in web["metadata"]["labels"], "a later change is lost")
+        patch = "kubectl -n prod patch deploy/web --type json --patch-file p.json"
+        self._shell(f"! {patch}")
+        self._shell(f"netcdctl diff --namespace prod --only deploy/web --at {self._times['14:00']} --to-at {self._times['14:30']} "
+                    f"--patch forward >p.json\nkubectl -n prod set env deploy/web B=other\n{patch} && exit 1\n"
+                    f"kubectl -n prod set env deploy/web B-\n{patch}")
+        require(read_web()["spec"]["template"]["spec"]["containers"][0]["env"][0]["value"] == "x && y", "the change is not repeated")
+        report("a patch reverts or repeats one change, keeps the later ones, and fails if its fields have changed")
+
+        require("Last, restart" not in self._follow("Undo it"), "a revert asks for a restart")
+        wait_until("the old version", lambda: (web := read_web())["status"]["observedGeneration"] == web["metadata"]["generation"])
+        web = read_web()
+        require(web["spec"]["template"]["spec"]["containers"][0]["image"].endswith(":1.4") and "later" not in web["metadata"]["labels"],
+                "the Deployment is not as it was")
         require(self._api.call("GET", "/api/v1/namespaces/prod/secrets/db")["data"]["password"] == "b3RoZXI=", "undo has changed more")
-        require("image: registry.example.com/web:1.4" in follow("Read or export old objects"), "get does not show the old Deployment")
-        report("the page leads from the list of changes to the Deployment's diff, and undoes only that")
+        self._shell(f"netcdctl undo --namespace prod --only secret/db --at {self._times['14:00']}")
+        require(self._api.call("GET", "/api/v1/namespaces/prod/secrets/db")["data"]["password"] == "aHVudGVyMg==", "the Secret is not back")
+        report("undo reverts only the named Deployment, and an encrypted Secret")
+
+    def _undo_definitions(self) -> None:
+        uids = "kubectl get dbs,queues --all-namespaces --output 'jsonpath={..uid}'"
+        before = self._shell(uids)
+        self._shell("kubectl delete crd dbs.example.com queues.example.com")
+        self._wait_for_backup()
+        output = self._shell("netcdctl undo --only crd/dbs.example.com --only crd/queues.example.com 2>&1")
+        require("4 objects put back" in output and not re.search("restart|aggregated", output), f"unexpected output: {output}")
+        wait_until("the custom resources", lambda: self._shell(f"{uids} || true") == before)
+        report("deleted definitions come back with their objects, and without a restart of the controller manager")
+
+    def _mark(self, page_time: str) -> None:
+        """Lets this moment stand for a time of the page. The agent times a write when it arrives."""
+        time.sleep(3)
+        self._times[page_time] = f"{datetime.now(UTC) + timedelta(hours=self._zone_hours):%H:%M:%S}"
+        time.sleep(2)
+
+    def _follow(self, heading: str) -> str:
+        return self._shell("exec 2>&1\n" + re.sub(r"14:\d0", lambda found: self._times[found[0]], commands_below(heading, PAGE)))
 
     def _apply_the_export(self) -> None:
         """The copy cannot have the same node port."""
+        self._follow("Export old objects")
         self._shell("kubectl apply --filename prod.yaml")
         created = self._shell(
             r"sed -E 's/nodePort: .*/nodePort: 0/; s/\bprod\b/copy/g' prod.yaml | kubectl apply --filename -").splitlines()
@@ -140,6 +231,9 @@ class Past:
         """kubectl prints what the API server has listed at one revision."""
         self._shell("etcdctl snapshot save past.db")
         revision = json.loads(self._shell("etcdutl snapshot status past.db --write-out json"))["revision"]
+        for provider, names in PROVIDERS.items():
+            raw = self._shell(f"netcdctl get -A --only {','.join(names)} --snapshot past.db --encryption-provider-config=").splitlines()
+            require(all(f"encrypted at rest with {provider}:v1:new" in line for line in raw[::2]) and raw, f"{names} are not encrypted")
         stored = self._shell("netcdctl get /registry/example.com/dbs/prod/orders --snapshot past.db --print-value-only --hex")
         require(stored.startswith(r"\xd9\xd9\xf7"), "the custom resource is not stored as CBOR")
         objects = []
@@ -155,9 +249,11 @@ class Past:
             {uid[1]: text for text in re.split(r"(?m)^---\n", self._shell(command)) if (uid := UID.search(text))}
             for command in (
                 "kubectl annotate --local --filename listed.json none- --output yaml --show-managed-fields | grep -vx '  annotations: {}'",
-                "netcdctl get /registry/ --prefix --snapshot past.db --print-value-only --show-managed-fields --show-secrets"))
+                "netcdctl get /registry/ --prefix --snapshot past.db --print-value-only --show-managed-fields --show-secrets"
+                " | grep -v '^#'"))
         require_equal(expected, shown, "kubectl")
-        report(f"all {len(expected)} objects of the cluster, of {len({one['kind'] for one in objects})} kinds, are as kubectl prints them")
+        report(f"all {len(expected)} objects of the cluster, of {len({one['kind'] for one in objects})} kinds, are as kubectl prints them, "
+               f"also those under {', '.join(PROVIDERS)}")
 
     def _compare_samples(self) -> None:
         """Only a kind with metadata can be stored."""
@@ -176,19 +272,29 @@ class Past:
     def _wait_for_backup(self) -> None:
         revision = json.loads(self._shell("etcdctl get / --write-out json"))["header"]["revision"]
         wait_until("the backup", lambda: any(
-            int(found) >= revision for found in re.findall(r"revision (\d+)", self._shell(f"netcdctl archive list {BACKUP} || true"))))
+            int(found) >= revision for found in re.findall(r"revision (\d+)", self._shell("netcdctl archive list || true"))))
 
     def _shell(self, commands: str) -> str:
-        return self._machine.shell(f"{KUBECONFIG}{connection()}export ETCDCTL_API=3\n{commands}")  # A busy etcd is slow to say so.
+        """A busy etcd is slow to say which API it has."""
+        return self._machine.shell(f"{KUBECONFIG}{connection()}{self._variables}export ETCDCTL_API=3\n{commands}")
 
 
 def main() -> None:
-    flags = CONTROLLER_FLAGS | {"kube-apiserver": ["--etcd-compaction-interval=0", "--feature-gates=CBORServingAndStorage=true"]}
-    with scenario() as arguments, Machine(1, arguments.work, arguments.netcd, extra_flags=flags) as machine:
+    with scenario() as arguments:
+        check_page()
+        encryption = arguments.work / "encryption.json"
+        write_encryption(encryption)
+        prove(arguments.work, arguments.netcd, encryption)
+
+
+def prove(work: Path, netcd: Path, encryption: Path) -> None:
+    flags = CONTROLLER_FLAGS | {"kube-apiserver": [
+        "--etcd-compaction-interval=0", "--feature-gates=CBORServingAndStorage=true", f"--encryption-provider-config={encryption}"]}
+    with Machine(1, work, netcd, extra_flags=flags) as machine:
         machine.follow("A new cluster with stacked members", with_etcd)
         api = connect(machine)
         require(not machine.runs_netcd(), "the member is no etcd")
-        Past(machine, api).run()
+        Past(machine, api, encryption).run()
         machine.check_pods()
 
 

@@ -77,7 +77,8 @@ if [ "$("$programs/bin/kubeadm" version --output short 2>/dev/null)" != "v$versi
 fi
 case "${1:-}" in
 tenants | full | backup | mistakes | past | controllers | trial | agent)
-    case "$1" in backup | agent) install_helm ;; past) "$root/eng/build/kubernetes-types.py" --download-only ;; esac
+    case "$1" in backup | agent | past) install_helm ;; esac
+    [ "$1" != past ] || "$root/eng/build/kubernetes-types.py" --download-only
     KUBERNETES_SCRIPT=$1.py
     shift
     ;;

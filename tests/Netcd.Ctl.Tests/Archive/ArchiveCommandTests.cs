@@ -165,7 +165,7 @@ public sealed class ArchiveCommandTests : ContinuousBackupTest
     }
 
     [Theory]
-    [InlineData("restore --output-dir out --at 2026-03-01T12:00:00", "with a zone")]
+    [InlineData("restore --output-dir out --at 2026-03-01", "takes a time such as")]
     [InlineData("restore --output-dir out --at 2999-03-01T12:00Z", "in the future")]
     [InlineData("restore --output-dir out --at 1h --revision 3", "only one of")]
     [InlineData("restore --output-dir out --snapshot file", "cannot be combined")]

@@ -311,7 +311,7 @@ public sealed class UndoCommandTests : ContinuousBackupTest
     [InlineData("undo /registry/ --namespace a --exact", "cannot be combined")]
     [InlineData("undo /registry/ --namespace a --namespace b", "more than once")]
     [InlineData("undo /registry/ --at 1h --only deployments/web", "--only needs --namespace")]
-    [InlineData("undo /registry/ --namespace a --only web", "a kind and a name")]
+    [InlineData("undo /registry/ --namespace a --only web/", "a kind and a name")]
     [InlineData("undo key --snapshot file", "cannot be combined")]
     [InlineData("undo /app --api v2 --at 1h --allow-conflicts", "cannot be combined with --api v2")]
     public Task A_mistake_is_named(string command, string message) => AssertRefusedAsync(command, message);

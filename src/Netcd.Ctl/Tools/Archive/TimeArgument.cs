@@ -74,8 +74,8 @@ internal static partial class TimeArgument
             _ => (today, text),
         };
         return TimeOnly.TryParseExact(clock, ClockFormats, CultureInfo.InvariantCulture, AsTyped, out var time) ? day + time.ToTimeSpan()
-            : DateTime.TryParseExact(text, DateFormats, CultureInfo.InvariantCulture, AsTyped, out var dated) && dated.Year is > 1 and < 9999
-                ? dated
+            : DateTime.TryParseExact(text, DateFormats, CultureInfo.InvariantCulture, AsTyped, out var dated)
+                && dated.Year is > 1 and < 9999 ? dated
             : null;
     }
 

@@ -8,10 +8,10 @@ using Netcd.Kubernetes;
 
 namespace Netcd.Ctl.Tools.Kubernetes;
 
-/// <summary>Decrypts the objects that one command shows or examines. What it returns is never written to etcd or to a scratch file.</summary>
+/// <summary>Decrypts the objects that one command shows or examines. The result is written to neither etcd nor a scratch file.</summary>
 internal sealed class Decryptor
 {
-    public const string Variable = "NETCDCTL_ENCRYPTION_PROVIDER_CONFIG";
+    private const string Variable = "NETCDCTL_ENCRYPTION_PROVIDER_CONFIG";
 
     private readonly Terminal _console;
     private readonly List<ProviderKey>? _keys;
@@ -44,8 +44,9 @@ internal sealed class Decryptor
     public StoredObject TryOpen(StoredObject stored) => stored.EncryptionKey is null ? stored : new(stored.Key, TryOpen(stored.Pair));
 
     /// <summary>Whether two values are equal, or differ only in their encryption or compression.</summary>
-    public bool ReadAlike(KeyValue one, KeyValue other) => one.Value == other.Value
-        || new EncodedValue(TryOpen(one).Value.Memory).Content.Span.SequenceEqual(new EncodedValue(TryOpen(other).Value.Memory).Content.Span);
+    public bool ReadAlike(KeyValue one, KeyValue other) => one.Value == other.Value || ContentOf(one).SequenceEqual(ContentOf(other));
+
+    private ReadOnlySpan<byte> ContentOf(KeyValue pair) => new EncodedValue(TryOpen(pair).Value.Memory).Content.Span;
 
     private KeyValue TryOpen(KeyValue pair)
     {
@@ -64,7 +65,8 @@ internal sealed class Decryptor
 
     private string Explain(string key, KeyValue pair) =>
         key.StartsWith("kms:", StringComparison.Ordinal) ? $"Note: some objects are encrypted by {key}. netcdctl does not support KMS."
-        : _keys is null ? "Note: some objects are encrypted at rest. To read them, give the API server's file as --encryption-provider-config."
+        : _keys is null
+            ? "Note: some objects are encrypted at rest. To read them, give the API server's file as --encryption-provider-config."
         : _keys.Exists(one => one.IsNamedBy(pair.Value.Span))
             ? $"Warning: the key {key} does not decrypt some objects that name it. They are damaged, or another key had that name."
         : $"Warning: --encryption-provider-config lacks the key {key}. To read its objects, add it to a copy of that file.";

@@ -52,7 +52,8 @@ internal sealed class ObjectFlags
     /// <param name="registry">The API server.</param>
     /// <param name="readDefinitions">Is called once, and only for a kind that is not built in.</param>
     /// <param name="decryptor">For the labels.</param>
-    public async Task<ObjectSelection> ResolveAsync(RegistryKeys registry, Func<Task<List<StoredObject>>> readDefinitions, Decryptor decryptor)
+    public async Task<ObjectSelection> ResolveAsync(
+        RegistryKeys registry, Func<Task<List<StoredObject>>> readDefinitions, Decryptor decryptor)
     {
         var patterns = new List<ObjectPattern>();
         List<StoredObject>? definitions = null;

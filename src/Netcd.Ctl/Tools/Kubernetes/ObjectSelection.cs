@@ -40,7 +40,7 @@ internal sealed record ObjectSelection(
             ? Selector.Matches(decoded.Labels)
             : problem is null ? false
             : throw CommandException.Usage(SingleLine.Escape(
-                $"--selector cannot be applied to {Registry.Decode(pair).Key.FullName}, which is {problem}. Choose other kinds with --only"));
+                $"--selector cannot be applied to {Registry.Decode(pair).Key.FullName}, which is {problem}. Give --only other kinds"));
     }
 
     /// <summary>Returns the narrowest range that has the objects.</summary>

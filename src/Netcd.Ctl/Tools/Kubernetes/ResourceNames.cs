@@ -83,7 +83,9 @@ internal static class ResourceNames
         Resource? Find((string Group, string[] Names)[] resources, bool isNamespaced) =>
             Array.Find(resources, one => Matches(kind, one.Group, one.Names)) is (var group, [var plural, ..])
                 ? new(
-                    $"{group}/{plural}" is ObjectKey.Definitions or ObjectKey.ApiServices ? $"{group}/{plural}" : ObjectKey.ResourceOf(plural),
+                    $"{group}/{plural}" is ObjectKey.Definitions or ObjectKey.ApiServices
+                        ? $"{group}/{plural}"
+                        : ObjectKey.ResourceOf(plural),
                     isNamespaced)
                 : null;
     }

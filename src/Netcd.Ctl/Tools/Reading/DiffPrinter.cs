@@ -94,7 +94,8 @@ internal sealed class DiffPrinter(Invocation call, PastKeys keys, string then, s
         static string Absent(KeyValue? pair) => pair is null ? "absent " : "";
     }
 
-    private void Write(Utf8JsonWriter json, KeyDifference change, string type, ObjectKey? found, IReadOnlyList<string> managers, ValueDiff diff)
+    private void Write(
+        Utf8JsonWriter json, KeyDifference change, string type, ObjectKey? found, IReadOnlyList<string> managers, ValueDiff diff)
     {
         json.WriteString("change", type);
         json.WriteString("key", RawText.Printable(ArgumentBytes.Decode(change.Key.Span)));

@@ -12,7 +12,19 @@ internal static class ExportCommand
     public static Command Command { get; } = new("export", "export a directory recursively to a file or standard output")
     {
         Arguments = "<key> [file]",
-        Description = $"{SubtreeCommands.HiddenKeysNote} Kubernetes objects need no key before a file that ends in .yaml or .json.",
+        Description = $"""
+            {SubtreeCommands.HiddenKeysNote}
+
+               Kubernetes objects need no key before a file that ends in .yaml or .json. With --manifests, the file has:
+               - an object that a controller recreates, or a finished Job or pod, only if you name it. A pod that waits for such a Job
+                 waits for ever.
+               - each Secret, with its values. A service account gets a new token.
+               - each volume, with the policy Retain, but not with --namespace alone. A copy shares the original's disk.
+               - each claim. It gets its old data only if its volume is in the file, or is applied first.
+               - the definition of each exported custom resource. It replaces the cluster's definition.
+               If a plain kubectl apply could fail, export prints the commands to use. It leaves out each object that it cannot write in
+               full, names it, and exits with 4.
+            """,
         IsEtcdctlCommand = false,
         Flags =
         [
@@ -53,7 +65,8 @@ internal static class ExportCommand
             : await ApiChoice.ChooseAsync(call) == EtcdApi.V3 ? ExportV3Async(call)
             : ExportV2Async(call));
 
-        static bool IsFile(string word) => word == "-" || SubtreeFile.IsYaml(word) || word.EndsWith(".json", StringComparison.OrdinalIgnoreCase);
+        static bool IsFile(string word) =>
+            word == "-" || SubtreeFile.IsYaml(word) || word.EndsWith(".json", StringComparison.OrdinalIgnoreCase);
     }
 
     private static async Task<int> ExportV2Async(Invocation call)

@@ -8,7 +8,7 @@ namespace Netcd.Ctl.Tools.Reading;
 
 /// <summary>The keys or objects that a command asks for. Create it before the source is opened, so that a mistake fails at once.</summary>
 /// <param name="call">The invocation.</param>
-/// <param name="range">The keys. With a flag that names objects, it starts at the API server's prefix, or is empty if that is unknown.</param>
+/// <param name="range">The keys. For objects, it starts at the API server's prefix, or is empty if that is unknown.</param>
 internal sealed class KeyRequest(Invocation call, V3KeyRange range)
 {
     private readonly ObjectFlags? _objects = ObjectFlags.Parse(call);

@@ -20,7 +20,10 @@ internal static class PastGet
     public static IReadOnlyList<CommandFlag> Flags { get; } =
     [
         .. PastFlags.Source.Concat(PastFlags.Objects).Concat(PastFlags.Secrets)
-            .Append(new(FlagKind.Switch, "decode", "show Kubernetes objects as YAML; the default with each flag that etcdctl lacks"))
+            .Append(new(
+                FlagKind.Switch, "decode",
+                "show Kubernetes objects as YAML, and other values as they are; the default with each flag that etcdctl lacks. For the "
+                    + "stored bytes, give --decode=false. A Secret that you do not name is masked in every format"))
             .Append(new(FlagKind.Switch, "show-managed-fields", "include the managedFields of Kubernetes objects"))
             .Select(static flag => flag with { IsOfNetcd = true, SkipsCompletion = true }),
     ];

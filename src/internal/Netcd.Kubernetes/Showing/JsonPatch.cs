@@ -131,6 +131,7 @@ public sealed partial class JsonPatch
         }
     }
 
-    private void Add(string operation, string path, JsonNode? value) =>
-        _operations.Add($"{{\"op\":\"{operation}\",\"path\":{Format(path)}{(operation == "remove" ? "" : $",\"value\":{Format(value)}")}}}");
+    private void Add(string operation, string path, JsonNode? value) => _operations.Add(Format(operation == "remove"
+        ? new JsonObject { ["op"] = operation, ["path"] = path }
+        : new JsonObject { ["op"] = operation, ["path"] = path, ["value"] = value?.DeepClone() }));
 }

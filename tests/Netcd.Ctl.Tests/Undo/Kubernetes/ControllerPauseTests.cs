@@ -5,7 +5,7 @@ using Netcd.TestKit.Processes;
 
 namespace Netcd.Ctl.Tests.Undo.Kubernetes;
 
-/// <summary>An undo that brings a UID back makes the controller manager exit first, by taking its Lease.</summary>
+/// <summary>An undo that brings an owned object back makes the controller manager exit first, by taking its Lease.</summary>
 [Trait("Tier", "Integration")]
 public sealed class ControllerPauseTests : IDisposable
 {
@@ -93,7 +93,7 @@ public sealed class ControllerPauseTests : IDisposable
             : new Manifest((1, "seconds", (int)renewedAt.ToUnixTimeSeconds()));
         await _cluster.PutAsync(Lease, Manifest.Of(
             "lease", spec: new((1, "holderIdentity", "manager"), (2, "leaseDurationSeconds", durationSeconds), (4, "renewTime", time))));
-        var revision = await _cluster.PutAsync(Settings, Manifest.Of("settings"));
+        var revision = await _cluster.PutAsync(Settings, Manifest.Of("settings", owner: "prod"));
         await _cluster.DeleteAsync(Settings);
         return revision;
     }

@@ -69,7 +69,7 @@ public sealed class UndoHarmTests : IDisposable
     public async Task Without_a_Lease_the_output_ends_with_the_restart_of_the_controller_manager_also_after_an_error()
     {
         await StartAsync();
-        await _cluster.PutAsync("configmaps/prod/settings", Manifest.Of("settings"));
+        await _cluster.PutAsync("configmaps/prod/settings", Manifest.Of("settings", owner: "prod"));
         await _cluster.PutAsync("services/specs/prod/web", Manifest.Service("web", port: 30009));
         await _cluster.DeleteNamespaceAsync();
         await _cluster.PutAsync("services/specs/test/other", Manifest.Service("other", port: 30009));
@@ -241,7 +241,7 @@ public sealed class UndoHarmTests : IDisposable
     public async Task Kubernetes_is_recognised_after_all_of_its_keys_were_deleted(string prefix)
     {
         await StartAsync();
-        var revision = await _cluster.PutAsync("configmaps/prod/settings", Manifest.Of("settings"));
+        var revision = await _cluster.PutAsync("configmaps/prod/settings", Manifest.Of("settings", owner: "prod"));
         await _cluster.DeleteAsync([.. (await _cluster.ListAsync()).Keys]);
 
         var output = await _cluster.RunAsync(exitCode: 0, "undo", prefix, "--revision", $"{revision}", "--yes");

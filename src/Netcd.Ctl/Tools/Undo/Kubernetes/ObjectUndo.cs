@@ -31,9 +31,11 @@ internal sealed class ObjectUndo(Invocation call, UndoContext context, ObjectSel
             await RequireNotTerminatingAsync(ObjectKey.OfNamespace(name));
         }
 
+        var targets = new UndoTargets(context, selection);
+        await targets.ReadStartAsync();
         var search = await MoveAsync(request);
         var point = context.Source.Point;
-        await PlanAsync(search);
+        await PlanAsync(targets, search);
         var singles = _singles.ConvertAll(static single => single.Planned);
         List<PlannedObject> objects =
             [.. singles.UnionBy(_plans.SelectMany(static plan => plan.Objects).Where(static one => one.IsSelected), static one => one.Key)];
@@ -112,11 +114,10 @@ internal sealed class ObjectUndo(Invocation call, UndoContext context, ObjectSel
     }
 
     /// <summary>A plan may move the source on, so all is read first. It counts on the cluster-scoped objects that come back.</summary>
-    private async Task PlanAsync(DeletionSearch? search)
+    private async Task PlanAsync(UndoTargets targets, DeletionSearch? search)
     {
         var reverts = search is not { HasFoundDeletion: true };
-        var targets = new UndoTargets(context, selection, reverts);
-        await targets.FindAsync();
+        await targets.FindAsync(reverts);
         var namespaces = new List<ArchivedNamespace>();
         foreach (var name in targets.Namespaces.Keys)
         {

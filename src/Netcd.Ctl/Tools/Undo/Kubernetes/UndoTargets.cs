@@ -4,11 +4,13 @@ using Netcd.Ctl.Tools.Kubernetes;
 namespace Netcd.Ctl.Tools.Undo.Kubernetes;
 
 /// <summary>Sorts the chosen objects of a point in time by the way in which each is undone.</summary>
-/// <param name="context">Its source is at the point in time.</param>
+/// <param name="context">The undo.</param>
 /// <param name="selection">What the user has asked for.</param>
-/// <param name="reverts">Whether a named object that has changed is overwritten.</param>
-internal sealed class UndoTargets(UndoContext context, ObjectSelection selection, bool reverts)
+internal sealed class UndoTargets(UndoContext context, ObjectSelection selection)
 {
+    private Dictionary<ObjectKey, StoredObject>? _atStart;
+    private bool _reverts;
+
     /// <summary>The objects for a <see cref="SingleUndo"/>, the definitions first.</summary>
     public List<(StoredObject Old, StoredObject? Present)> Singles { get; } = [];
 
@@ -22,9 +24,15 @@ internal sealed class UndoTargets(UndoContext context, ObjectSelection selection
             .Where(static name => name != "").Distinct(),
     ];
 
+    /// <summary>Reads the named objects before the source is, which may take minutes. What changes from then on is left alone.</summary>
+    public async Task ReadStartAsync() => _atStart = selection.Named is { } named ? await ReadLiveAsync(named) : null;
+
+    /// <summary>Call it when the source is at the point in time.</summary>
+    /// <param name="reverts">Whether a named object that has changed is overwritten.</param>
     /// <exception cref="CommandException">The source lacks what was asked for.</exception>
-    public async Task FindAsync()
+    public async Task FindAsync(bool reverts)
     {
+        _reverts = reverts;
         var isWhole = selection is { Only: [], Selector: null };
         if (isWhole && selection.Namespace is { } whole)
         {
@@ -34,12 +42,12 @@ internal sealed class UndoTargets(UndoContext context, ObjectSelection selection
 
         var chosen = await ReadAsync(selection);
         RequireFound(chosen);
-        var live = await ReadLiveAsync(chosen);
+        var live = _atStart ?? await ReadLiveAsync(chosen.ConvertAll(static old => old.Key));
         var resources = chosen.Where(old => old.Key.Resource == ObjectKey.Definitions && WasDeleted(old, live.GetValueOrDefault(old.Key)))
             .Select(static old => new ObjectPattern(ObjectKey.ResourceOf(old.Key.Name), Namespace: null, Name: null)).ToList();
         var defined = resources is [] ? []
             : await ReadAsync(new(selection.Registry, Namespace: null, resources, Selector: null, context.Decryptor));
-        live = live.UnionBy(await ReadLiveAsync(defined), static one => one.Key).ToDictionary();
+        live = live.UnionBy(await ReadLiveAsync(defined.ConvertAll(static old => old.Key)), static one => one.Key).ToDictionary();
         foreach (var old in chosen.UnionBy(defined, static one => one.Key).OrderBy(static one => one.Key.Resource != ObjectKey.Definitions))
         {
             Add(old, live.GetValueOrDefault(old.Key));
@@ -67,9 +75,9 @@ internal sealed class UndoTargets(UndoContext context, ObjectSelection selection
            select old,
     ];
 
-    private async Task<Dictionary<ObjectKey, StoredObject>> ReadLiveAsync(List<StoredObject> objects) => objects is [var one]
-        ? await context.Registry.GetAsync(one.Key) is { } found ? new() { [one.Key] = found } : []
-        : await context.Registry.GetAsync(objects.Select(static old => old.Key)).ToDictionaryAsync(static present => present.Key);
+    private async Task<Dictionary<ObjectKey, StoredObject>> ReadLiveAsync(IReadOnlyList<ObjectKey> keys) => keys is [var one]
+        ? await context.Registry.GetAsync(one) is { } found ? new() { [one] = found } : []
+        : await context.Registry.GetAsync(keys).ToDictionaryAsync(static present => present.Key);
 
     private void RequireFound(List<StoredObject> chosen)
     {
@@ -85,7 +93,7 @@ internal sealed class UndoTargets(UndoContext context, ObjectSelection selection
     private void Add(StoredObject old, StoredObject? present)
     {
         var (space, isNamed) = (NamespaceOf(old.Key), selection.Names(old.Key));
-        var isReverted = reverts && isNamed && present is { IsTerminating: false } && MayBeSameObject(old, present);
+        var isReverted = _reverts && isNamed && present is { IsTerminating: false } && MayBeSameObject(old, present);
         if (space == "" ? isNamed || present is null : isReverted)
         {
             Singles.Add((old, present));
@@ -107,7 +115,7 @@ internal sealed class UndoTargets(UndoContext context, ObjectSelection selection
     private async Task CheckUnnamedAsync(string name, Dictionary<ObjectKey, StoredObject> live, bool isWhole)
     {
         var (space, keys) = (ObjectKey.OfNamespace(name), Namespaces[name]);
-        var lacksAny = keys.Exists(key => !live.ContainsKey(key) || live[key].IsTerminating || (reverts && selection.Names(key)));
+        var lacksAny = keys.Exists(key => !live.ContainsKey(key) || live[key].IsTerminating || (_reverts && selection.Names(key)));
         var isUsable = await context.Registry.GetAsync(space) is { } present
             ? !present.IsTerminating && (!isWhole || keys.Contains(space))
             : keys.Contains(space);

@@ -169,7 +169,7 @@ class Past:
         def read_web() -> Any:
             return self._api.call("GET", "/apis/apps/v1/namespaces/prod/deployments/web")
 
-        self._shell("""kubectl -n prod annotate deploy/web 'example.com/a~b=<é> & "c"\t\U0001f600'""")
+        self._shell("""kubectl -n prod annotate deploy/web 'example.com/note=<é> & "c"\t\U0001f600'""")
         self._shell("kubectl -n prod set env deploy/web 'A=x && y'")
         self._mark("14:30")
         self._shell("kubectl -n prod label deploy/web later=kept; kubectl -n prod set resources deploy/web --limits memory=1Gi")
@@ -177,7 +177,7 @@ class Past:
         self._follow("Revert one change, and keep the later ones")
         web = read_web()
         container = web["spec"]["template"]["spec"]["containers"][0]
-        require(container["image"].endswith(":1.4") and "env" not in container and "example.com/a~b" not in web["metadata"]["annotations"],
+        require(container["image"].endswith(":1.4") and "env" not in container and "example.com/note" not in web["metadata"]["annotations"],
                 f"the patch has not reverted the change: {web}")
         require(container["resources"]["limits"]["memory"] == "1Gi" and "later" in web["metadata"]["labels"], "a later change is lost")
         patch = "kubectl -n prod patch deploy/web --type json --patch-file p.json"

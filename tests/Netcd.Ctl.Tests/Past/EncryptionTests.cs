@@ -28,6 +28,7 @@ public sealed class EncryptionTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         await _cluster.StartAsync(SourceKind.Cluster);
+        await _cluster.PutJsonAsync("namespaces/kube-system", "v1 Namespace");
         await WriteConfigAsync(Key);
     }
 
@@ -64,6 +65,7 @@ public sealed class EncryptionTests : IAsyncLifetime
     public async Task Undo_shows_the_decrypted_object_and_writes_the_stored_bytes()
     {
         var undo = $"undo --namespace prod --only secret/db --revision {await PutAsync("aesgcm")}";
+        await _cluster.PutBytesAsync("secrets/test/other", "k8s:enc:aesgcm:v1:one:"u8.ToArray()); // The API server still has the key.
         var stored = (await _cluster.ListAsync())[Db].Value;
         await _cluster.PutBytesAsync(Db, """{"apiVersion":"v1","kind":"Secret","metadata":{},"data":{"a":"bmV3"}}"""u8.ToArray());
 

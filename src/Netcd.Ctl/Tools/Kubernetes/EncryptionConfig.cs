@@ -26,7 +26,7 @@ internal static class EncryptionConfig
             ];
     }
 
-    private static YamlNode? Load(string path)
+    private static YamlMappingNode? Load(string path)
     {
         try
         {

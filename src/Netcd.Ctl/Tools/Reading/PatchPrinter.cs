@@ -60,8 +60,7 @@ internal sealed class PatchPrinter(Invocation call, PastKeys keys)
 
         KubernetesObject Decode(KeyValue? stored)
         {
-            var pair = keys.Decryptor.Open(stored)
-                ?? throw Refusal("it exists at only one point in time. Use \"netcdctl undo\" or kubectl delete");
+            var pair = keys.Decryptor.Open(stored) ?? throw Refusal("it exists at only one point in time, and a patch changes fields");
             return !call.Flags.Switch(PastFlags.ShowSecrets.Name) && SecretMask.IsNeeded(pair.Key.ToStringUtf8(), pair.Value.Memory)
                 ? throw Refusal("it would show the values of a Secret. Add --show-secrets")
                 : new EncodedValue(pair.Value.Memory).Decode(out var problem)

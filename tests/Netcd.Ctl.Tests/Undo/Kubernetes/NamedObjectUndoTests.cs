@@ -148,6 +148,21 @@ public sealed class NamedObjectUndoTests : IDisposable
         await RunAsync(0, $"undo /registry/ --yes --revision {revision}"); // Together, the two fit.
     }
 
+    [Fact]
+    public async Task A_prefix_deletes_a_newer_claim_only_once_its_volume_is_retained()
+    {
+        await StartAsync(SourceKind.Cluster);
+        var revision = await _cluster.PutAsync("persistentvolumes/disk", Manifest.Volume("Delete", "data", "data"));
+        await _cluster.PutAsync("persistentvolumeclaims/prod/data", Manifest.Claim("data", "disk"));
+        var undo = $"undo /registry/persistentvolumeclaims/prod/ --revision {revision}";
+
+        Assert.Contains("Set the policy Retain first", await RunAsync(4, undo), StringComparison.Ordinal);
+        await _cluster.PutAsync("persistentvolumes/disk", Manifest.Volume("Retain", "data", "data"));
+        await RunAsync(0, undo);
+
+        Assert.Equal("", await _cluster.ListProdAsync());
+    }
+
     private async Task StartAsync(SourceKind source)
     {
         await _cluster.StartAsync(source);

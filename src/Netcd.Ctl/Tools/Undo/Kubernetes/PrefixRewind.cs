@@ -20,7 +20,7 @@ internal sealed class PrefixRewind(Invocation call, PastSource source, LiveObjec
     public async Task<bool> ConfirmAsync(string prefix, Func<Task> undo, bool isInNamespace)
     {
         report.Note($"Warning: {SingleLine.Escape(prefix)} has Kubernetes objects. Without --namespace, undo rewinds all of them, "
-            + "unchecked, and deletes newer ones past their finalizers. To bring back only deleted objects, add --namespace.");
+            + "with few checks, and deletes newer ones past their finalizers. To bring back only deleted objects, add --namespace.");
         await report.RehearseAsync(Add, undo);
         var needsRestart = _cancelsDeletion;
         foreach (var changes in _changes.Values)
@@ -98,8 +98,8 @@ internal sealed class PrefixRewind(Invocation call, PastSource source, LiveObjec
             {
                 checks.Add(new(volume));
                 checks[^1].Conflict(
-                    $"its claim {holder.Namespace}/{holder.Name} would be gone, so its reclaim policy would delete the data. Set the "
-                        + "policy Retain, and choose a prefix without that volume",
+                    $"its claim {holder.Namespace}/{holder.Name} would be gone, so its reclaim policy would delete the data. "
+                        + (storage.ContainsKey(volume.Key) ? "Put the claim back too" : "Set the policy Retain first"),
                     context.AllowsConflicts);
             }
         }

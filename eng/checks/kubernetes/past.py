@@ -215,7 +215,8 @@ class Past:
         time.sleep(2)
 
     def _follow(self, heading: str) -> str:
-        return self._shell("exec 2>&1\n" + re.sub(r"14:\d0", lambda found: self._times[found[0]], commands_below(heading, PAGE)))
+        commands: str = re.sub(r"14:\d0", lambda found: self._times[found[0]], commands_below(heading, PAGE))
+        return self._shell(f"exec 2>&1\n{commands}")
 
     def _apply_the_export(self) -> None:
         """The copy cannot have the same node port."""

@@ -128,7 +128,7 @@ class Shop:
         return self.machine.shell(f"set -o pipefail\n{KUBECONFIG}{connection()}export ETCDCTL_API=3\n{script}")
 
     def _pods_after(self, revision: int) -> list[str]:
-        created = re.findall(r"revision (\d+)  CREATE pods/([a-z]+)", self.shell("netcdctl archive changes /registry/ --namespace shop"))
+        created = re.findall(r"revision (\d+)  CREATE pods/([a-z]+)", self.shell("netcdctl archive changes --namespace shop --only pods"))
         return sorted(name for at, name in created if int(at) > revision)
 
 

@@ -350,10 +350,13 @@ internal sealed class MemberFollower(AgentContext agent, TimelineWriter timeline
 
     private async Task WaitAsync(ChainAppender appender, RevisionFeed feed, CancellationToken stopping, CancellationToken cancellationToken)
     {
-        var pause = stopping.IsCancellationRequested
-            ? Task.Delay(StopInterval, agent.Time, cancellationToken)
-            : Task.Delay(agent.Options.Archive.UploadInterval, agent.Time, stopping);
+        var pause = PauseAsync();
         await Task.WhenAny(pause, feed.Completion, appender.Job.IsCompleted ? pause : appender.Job);
         cancellationToken.ThrowIfCancellationRequested();
+
+        // A canceled delay would end WhenAny through the thread pool, which a test in virtual time does not control.
+        async Task PauseAsync() => await (stopping.IsCancellationRequested
+            ? Task.Delay(StopInterval, agent.Time, cancellationToken)
+            : Task.Delay(agent.Options.Archive.UploadInterval, agent.Time, stopping)).ConfigureAwait(AgentContext.IgnoreFailure);
     }
 }

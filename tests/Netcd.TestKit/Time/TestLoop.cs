@@ -9,6 +9,9 @@ public class TestLoop : SynchronizationContext
     private readonly Queue<Action> _ready = []; // Also the lock.
     private readonly Queue<Action> _whenIdle = [];
 
+    /// <summary>How much work has come from other threads. The loop cannot tell when such work is still under way.</summary>
+    public int ForeignPosts { get; private set; }
+
     /// <summary>The loop that this thread runs, if any.</summary>
     protected static TestLoop? OfThread => _ofThread;
 
@@ -62,6 +65,7 @@ public class TestLoop : SynchronizationContext
     {
         lock (_ready)
         {
+            ForeignPosts += _ofThread == this ? 0 : 1;
             queue.Enqueue(work);
             Monitor.Pulse(_ready);
         }

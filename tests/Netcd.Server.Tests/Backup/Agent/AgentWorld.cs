@@ -19,6 +19,7 @@ internal sealed class AgentWorld : IDisposable
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
 
     private readonly TemporaryDirectory _directory = new();
+    private readonly int _foreignPosts = MemberLoop.OfTest.ForeignPosts;
 
     public AgentWorld(ulong seed = 1)
     {
@@ -106,6 +107,8 @@ internal sealed class AgentWorld : IDisposable
             await MemberLoop.OfTest.WhenIdleAsync();
             OnStep?.Invoke();
         }
+
+        Assert.True(MemberLoop.OfTest.ForeignPosts == _foreignPosts, "The agent has used the thread pool, which virtual time outruns.");
     }
 
     /// <summary>Reads the spans of each timeline, oldest first.</summary>

@@ -191,10 +191,11 @@ public sealed class DataDirectory : IDisposable
     }
 
     /// <summary>Starts receiving the backend that follows a snapshot. Returns null unless <see cref="KeepsV3Data"/>. Thread-safe.</summary>
-    public IncomingBackend? ReceiveBackend()
+    /// <param name="writeHeader">Leaves a long value out of a record.</param>
+    public IncomingBackend? ReceiveBackend(HeaderWriter writeHeader)
     {
         var name = $"{SnapshotWriter.TemporaryPrefix}-incoming-{Interlocked.Increment(ref _incomingCount)}";
-        return KeepsV3Data ? new IncomingBackend(_fileSystem, Path.Combine(_layout.Snapshots, name)) { Timed = Timed } : null;
+        return KeepsV3Data ? new IncomingBackend(_fileSystem, Path.Combine(_layout.Snapshots, name), writeHeader) { Timed = Timed } : null;
     }
 
     /// <summary>Starts a queue for a slow upload. Thread-safe.</summary>
@@ -273,9 +274,11 @@ public sealed class DataDirectory : IDisposable
     /// <param name="cluster">The membership as of the snapshot.</param>
     /// <param name="revisions">The v3 buckets; null to leave the backend's unchanged.</param>
     /// <param name="writeData">Writes the v2 store's JSON.</param>
+    /// <param name="scratch">A file that has the values of those buckets already, and becomes the backend.</param>
     /// <returns>The snapshot file's length in bytes.</returns>
     public long SaveSnapshot(
-        SnapshotMetadata metadata, BackendMembership cluster, IReadOnlyList<BucketSource>? revisions, Action<IBufferWriter<byte>> writeData)
+        SnapshotMetadata metadata, BackendMembership cluster, IReadOnlyList<BucketSource>? revisions, Action<IBufferWriter<byte>> writeData,
+        ScratchBackend? scratch = null)
     {
         if (_store is { } open)
         {
@@ -283,7 +286,8 @@ public sealed class DataDirectory : IDisposable
         }
         else if (revisions is not null && KeepsV3Data)
         {
-            _backend.WriteCheckpoint(metadata.Id.Index, cluster, revisions); // Write this first: no snapshot may be ahead of the backend.
+            // Write this first: no snapshot may be ahead of the backend.
+            _backend.WriteCheckpoint(metadata.Id.Index, cluster, revisions, scratch);
             MarkIfHasV3Data();
         }
         else if (Dialect == Dialect.Etcd34)

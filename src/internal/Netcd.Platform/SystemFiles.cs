@@ -9,6 +9,9 @@ namespace Netcd.Platform;
 /// <remarks>Methods throw <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/>.</remarks>
 public abstract class SystemFiles
 {
+    /// <summary>How much to write between two calls of <see cref="WriteBehind"/>. Twice as much may be queued at the device.</summary>
+    public const int WriteBehindBytes = 8 << 20;
+
     private protected const FileShare ShareAll = FileShare.ReadWrite | FileShare.Delete;
 
     public static SystemFiles Current { get; } =
@@ -31,6 +34,18 @@ public abstract class SystemFiles
     /// <param name="isPrivate">Whether only its owner and the system's administrators may access it.</param>
     /// <param name="isExclusive">Whether to fail if another process has it open or locked.</param>
     public abstract FileStream Create(string path, bool isPrivate, bool isExclusive = false);
+
+    /// <summary>Creates a private file for reading and writing, which vanishes when it is closed or the process is killed.</summary>
+    /// <param name="path">A name that it may have for a while.</param>
+    public virtual FileStream CreateUnnamed(string path)
+    {
+        var file = Create(path, isPrivate: true);
+        Delete(path);
+        return file;
+    }
+
+    /// <summary>Gives a file of <see cref="CreateUnnamed"/> a name. Returns false if the system cannot, as on another device.</summary>
+    public virtual bool TryLink(SafeFileHandle file, string path) => false;
 
     /// <summary>Creates or truncates a file for writing, with the permissions of another one in the same directory.</summary>
     public abstract FileStream CreateLike(string path, string original);
@@ -82,6 +97,9 @@ public abstract class SystemFiles
 
     /// <summary>Returns once the file's data and length would survive a power loss.</summary>
     public abstract void Sync(SafeFileHandle file);
+
+    /// <summary>Begins to write a range to the device, and waits for all before it. Only <see cref="Sync"/> makes them durable.</summary>
+    public virtual void WriteBehind(SafeFileHandle file, long start, long end) => Sync(file);
 
     /// <summary>Returns once the directory's entries would survive a power loss.</summary>
     public abstract void SyncDirectory(string path);

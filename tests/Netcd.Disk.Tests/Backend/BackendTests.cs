@@ -300,9 +300,9 @@ public class BackendTests
 
     private static IncomingBackend Receive(DataDirectory directory, byte[] sent, out ulong index)
     {
-        var received = directory.ReceiveBackend()!;
+        var received = directory.ReceiveBackend(static (stored, header) => header.Write(stored))!;
         received.Data.Write(sent);
-        index = received.Finish(buckets: [], static (_, _, _) => { });
+        index = received.Finish(buckets: [], static (_, _, _) => { }, visitHeader: null);
         return received;
     }
 

@@ -271,7 +271,7 @@ internal sealed class BackupFaults(BackupSimulation run, SimulationRandom random
             return;
         }
 
-        using var replay = ArchiveReplay.Open(store, span, new PointInTime(), run.Scratch, static _ => { });
+        using var replay = ArchiveReplay.Open(store, span, new PointInTime(), new(run.Scratch, IsForMember: true), static _ => { });
         var initialMember = new RestoredMember("restored", [Host.UrlOf("restored")]) { Id = new MemberId(random.Next() | 1) };
         var target = new DataDirectoryOptions { Path = Path.Combine(run.Scratch, $"restored{run.Clusters.Count}"), SegmentBytes = 16_384 };
         new DataCopy(replay.V2Store, SavedSnapshot.LogFor(members: 1), [initialMember], Dialect.Etcd34, replay.FreezeV3(), v2Bump: 0)

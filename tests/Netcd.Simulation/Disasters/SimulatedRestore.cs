@@ -61,7 +61,7 @@ internal static class SimulatedRestore
             using var store = DisasterCluster.Open(bucket!);
             var span = ArchiveSpan.Read(store, store.ListBases().Where(name => name.Chain.TimelineId == plan.Source.Timelines[0]))[^1];
             var at = new PointInTime { Time = plan.Source.EndsBeforeDamageAt is null ? null : plan.Source.End?.Time };
-            using var replay = ArchiveReplay.Open(store, span, at, Path.GetTempPath(), static _ => { });
+            using var replay = ArchiveReplay.Open(store, span, at, new(Path.GetTempPath(), IsForMember: true), static _ => { });
             return Write(replay.V2Store, SavedSnapshot.LogFor(members.Count), replay.FreezeV3(), replay.AsParent);
         }
 

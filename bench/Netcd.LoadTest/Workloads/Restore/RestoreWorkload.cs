@@ -8,7 +8,7 @@ using Netcd.LoadTest.Workloads.V3.Store;
 
 namespace Netcd.LoadTest.Workloads.Restore;
 
-/// <summary>Times netcdctl on a backup in a <see cref="SlowBucket"/>: of a day with a write a second, or of large values.</summary>
+/// <summary>Times netcdctl on a backup in a <see cref="SlowBucket"/>: of a day with a write a second, or of a large store.</summary>
 internal sealed class RestoreWorkload(LoadTestOptions options, bool isDay) : BenchWorkload(isDay ? "restoreday" : "restorelarge")
 {
     private const string NoQuota = "--quota-backend-bytes=-1";
@@ -35,11 +35,12 @@ internal sealed class RestoreWorkload(LoadTestOptions options, bool isDay) : Ben
             shape => shape with { BackupUrl = backup, ExtraFlags = [NoQuota], Configure = isDay ? SpeedUp : shape.Configure },
             memberCount: 1);
         Write(cluster.Members[0], backup);
-        if (!isDay)
-        {
-            ChildProcess.Succeed(netcdctl, "--endpoints", cluster.Members[0].Member.Options.ClientUrl, "snapshot", "save", snapshot);
-        }
-
+        var save = $"--endpoints {cluster.Members[0].Member.Options.ClientUrl} snapshot save '{snapshot}'";
+        Metric[] saves = isDay ? [] :
+        [
+            .. Time("etcdctl snapshot save", snapshot, () => BenchBinaries.Shell($"'{BenchBinaries.InstallEtcd35("etcdctl")}' {save}")),
+            .. Time("snapshot save", snapshot, () => BenchBinaries.Shell($"'{netcdctl}' {save}")),
+        ];
         cluster.Members[0].Kill();
         cluster.Members[0].Member.Wipe();
         using var bucket = new SlowBucket(backup, options.BucketDelay);
@@ -55,26 +56,32 @@ internal sealed class RestoreWorkload(LoadTestOptions options, bool isDay) : Ben
                 ("archive verify", $"archive verify {source}"),
                 ("archive changes", $"archive changes app/0000007 {source}"),
             ]
-            : [("restore", restore), ("snapshot restore", $"snapshot restore '{snapshot}' --data-dir '{output}'")];
+            : [("restore", restore)];
+        var fromFile = $"snapshot restore '{snapshot}' --data-dir '{output}'";
+        (string Name, string Command)[] local = isDay ? [] :
+        [
+            ("restore from a folder", $"'{netcdctl}' {restore.Replace("s3://bucket", $"'{backup}'", StringComparison.Ordinal)}"),
+            ("snapshot restore", $"'{netcdctl}' {fromFile}"),
+            ("etcdutl snapshot restore", $"'{BenchBinaries.InstallEtcd35("etcdutl")}' {fromFile}"),
+        ];
         return new Measurement(
             [
                 new("objects", bucket.Files.Count, Better.Lower),
                 new("backup MB", bucket.Files.Sum(static file => file.Length) / 1e6, Better.Lower),
                 new("bases", (long)span["bases"]!, Better.Lower),
-                .. commands.SelectMany(Time),
+                .. saves,
+                .. commands.SelectMany(TimeInBucket),
+                .. local.SelectMany(command => Time(command.Name, output, () => BenchBinaries.Shell(command.Command))),
             ],
             ErrorCount: 0);
 
-        Metric[] Time((string Name, string Arguments) command)
+        Metric[] TimeInBucket((string Name, string Arguments) command)
         {
-            BenchBinaries.Shell($"rm -rf '{output}'");
             bucket.TakeCounts();
-            var before = ProcessUsage.CpuOfEndedChildren();
-            var (seconds, counts) = (LargeStore.Seconds(() => Run(command.Arguments)), bucket.TakeCounts());
+            var (times, counts) = (Time(command.Name, output, () => Run(command.Arguments)), bucket.TakeCounts());
             return
             [
-                new($"{command.Name}, s", seconds, Better.Lower),
-                new($"{command.Name}, CPU s", (ProcessUsage.CpuOfEndedChildren() - before).TotalSeconds, Better.Lower),
+                .. times,
                 new($"{command.Name}, requests", counts.Requests, Better.Lower),
                 new($"{command.Name}, most requests at once", counts.MostAtOnce, Better.Higher),
             ];
@@ -88,11 +95,23 @@ internal sealed class RestoreWorkload(LoadTestOptions options, bool isDay) : Ben
             + $"AWS_REGION=us-east-1 AWS_EC2_METADATA_DISABLED=true AWS_ENDPOINT_URL={bucket.Url} '{netcdctl}' {arguments}");
     }
 
+    /// <summary>Times a command, once its last result is removed and the disk is at rest.</summary>
+    private static Metric[] Time(string name, string result, Action run)
+    {
+        BenchBinaries.Shell($"rm -rf '{result}' && sync");
+        var before = ProcessUsage.CpuOfEndedChildren();
+        return
+        [
+            new($"{name}, s", LargeStore.Seconds(run), Better.Lower),
+            new($"{name}, CPU s", (ProcessUsage.CpuOfEndedChildren() - before).TotalSeconds, Better.Lower),
+        ];
+    }
+
     private void Write(BenchServer server, string backup)
     {
         WaitForBackup(server);
         using var large = new StoreClient(server.Endpoint);
-        large.Fill("large", isDay ? 0 : 4 * options.Megabytes, valueBytes: 250_000);
+        large.Fill("large", isDay ? 0 : (int)options.ScaleKeyCount, options.ValueBytes);
         for (var (count, key) = (0, 0); isDay && count < options.Segments; count = Count($"{backup}/log"))
         {
             using var small = new BlockingGrpcClient(server.Endpoint, V3CallTemplates.Put("app", valueBytes: 100));

@@ -1,6 +1,7 @@
 using Netcd.AzureBlobs;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
+using Netcd.Disk.Backend;
 using Netcd.Disk.Objects;
 using Netcd.S3;
 using Netcd.Server.Backup;
@@ -79,7 +80,7 @@ internal sealed class ArchiveSession : IDisposable
     /// <summary>Returns a reader of the kept point or the timeline that the flags name.</summary>
     /// <param name="ownTimeline">The one that is meant among several: that of the command's cluster. Null if unknown.</param>
     /// <param name="scratch">A path on a disk with space for the v3 data.</param>
-    public PastReader OpenReader(string? ownTimeline, string scratch)
+    public PastReader OpenReader(string? ownTimeline, ScratchPlace scratch)
     {
         var named = NamesTimeline ? _call.Flags.Text("history") : null;
         TimelineChoice choice = ArchiveFlags.KeptOf(_call) is { } kept

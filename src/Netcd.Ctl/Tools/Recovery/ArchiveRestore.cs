@@ -3,6 +3,7 @@ using Netcd.Ctl.Output;
 using Netcd.Ctl.Printing;
 using Netcd.Ctl.Tools.Archive;
 using Netcd.Disk;
+using Netcd.Disk.Backend;
 using Netcd.Raft;
 using Netcd.Server.Backup;
 using Netcd.Server.Backup.Archive;
@@ -16,7 +17,7 @@ internal static class ArchiveRestore
     /// <param name="call">The command.</param>
     /// <param name="output">Where the result is going.</param>
     /// <param name="write">Writes the result. It also gets what that inherits, and the clusters that have written there.</param>
-    public static Task RunAsync(Invocation call, string output, Action<ArchiveReplay, ulong, ParentTimeline, ClusterId[]> write)
+    public static Task RunAsync(Invocation call, ScratchPlace output, Action<ArchiveReplay, ulong, ParentTimeline, ClusterId[]> write)
     {
         var pointInTime = ArchiveFlags.PointInTimeOf(call);
         return ArchiveSession.RunAsync(call, session =>

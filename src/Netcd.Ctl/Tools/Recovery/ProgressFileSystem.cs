@@ -91,6 +91,8 @@ internal sealed class ProgressFileSystem(IFileSystem files, ProgressLine line) :
 
         public void WriteAhead(long offset, ReadOnlySpan<byte> data, int singlePages) => file.WriteAhead(offset, data, singlePages);
 
+        public void WriteBehind(long start, long end) => file.WriteBehind(start, end);
+
         public void SetLength(long length) => file.SetLength(length);
 
         public void Sync() => file.Sync();

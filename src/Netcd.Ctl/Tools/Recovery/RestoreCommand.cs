@@ -49,11 +49,6 @@ internal static class RestoreCommand
         try
         {
             using var snapshot = saved is null ? null : OpenSnapshot(call, saved);
-            if (snapshot is not null && (snapshot.HasHash || !isRecovery))
-            {
-                snapshot.RequireValidHash();
-            }
-
             var (emptyLog, withoutV3) = (SavedSnapshot.LogFor(members.Count), call.Flags.Switch("without-v3"));
             if (source is not null)
             {
@@ -65,15 +60,17 @@ internal static class RestoreCommand
             }
             else if (snapshot is not null)
             {
-                contents = Write(emptyLog, snapshot.DataToRestore(), v2: null, parent: null, [snapshot.DeriveClusterId()]);
+                snapshot.ReadWhileChecking(
+                    snapshot.HasHash || !isRecovery ? static same => same.RequireValidHash() : null,
+                    check => contents = Write(
+                        emptyLog, snapshot.DataToRestore(), v2: null, parent: null, [snapshot.DeriveClusterId()], check));
             }
             else
             {
-                await ArchiveRestore.RunAsync(call, output, (replay, needed, parent, clusters) =>
+                await ArchiveRestore.RunAsync(call, new(output, IsForMember: !withoutV3), (replay, needed, parent, clusters) =>
                 {
                     bump = needed;
-                    var v3 = withoutV3 ? V3Data.None : ReplayedKeyPasses.Count(replay.FreezeV3(), call.Console);
-                    Write(emptyLog, v3, replay.V2Store, parent, clusters);
+                    Write(emptyLog, withoutV3 ? V3Data.None : replay.FreezeV3(), replay.V2Store, parent, clusters);
                 });
             }
         }
@@ -112,7 +109,8 @@ internal static class RestoreCommand
 
         return ExitCode.Success;
 
-        V3Contents? Write(RecoveredState content, V3Data v3, V2Store? v2, ParentTimeline? parent, ClusterId[] restoredFrom)
+        V3Contents? Write(
+            RecoveredState content, V3Data v3, V2Store? v2, ParentTimeline? parent, ClusterId[] restoredFrom, Action? check = null)
         {
             if (!v3.IsEmpty && dialect == Dialect.Etcd23)
             {
@@ -122,19 +120,31 @@ internal static class RestoreCommand
             V3Contents? counted = null;
             v3.UseRaised(dialect == Dialect.Etcd23 ? 0 : bump, output, raised =>
             {
-                counted = saved is null ? null : V3Contents.Read(raised.Buckets);
+                if (saved is null)
+                {
+                    WriteMembers(raised);
+                }
+                else
+                {
+                    counted = V3Contents.CountDuring(raised.Buckets, buckets => WriteMembers(raised with { Buckets = buckets }));
+                }
+            });
+            return counted;
+
+            void WriteMembers(V3Data raised)
+            {
                 var copy = new DataCopy(v2 ?? DataCopy.ReplayV2(content), content, members, dialect, raised, v2Bump: bump)
                 {
                     Parent = parent,
                     RestoredFrom = restoredFrom,
                     IgnoresForce = ignoresForce,
+                    RequireValidSource = check,
                 };
                 using var step = call.Console.Progress.Begin("writing the members");
                 step.Passes = targets.Length > 1 ? targets.Length : null;
                 copy.WriteTo(
                     [.. targets.Zip(members.Select(initialMember => new WalMetadata(initialMember.Id, cluster)))], static _ => { });
-            });
-            return counted;
+            }
         }
     }
 

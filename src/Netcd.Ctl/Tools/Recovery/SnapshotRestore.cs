@@ -32,21 +32,23 @@ internal static class SnapshotRestore
             using var snapshot = Path.Exists(options.File)
                 ? SavedSnapshot.Open(options.File, SourceDirectory.FilesFor(console))
                 : throw V3Exit.Fail($"open {options.File}: no such file or directory");
-            CheckHash(snapshot, options, console);
-            snapshot.DataToRestore().UseRaised(isRaised ? RestoreBump.Margin : options.BumpRevision, target.Path, v3 =>
-            {
-                var log = SavedSnapshot.LogFor(members.Count);
-                using var step = console.Progress.Begin("writing the member");
-                var contents = V3Contents.CountDuring(v3.Buckets, buckets =>
-                    new DataCopy(log, members, Dialect.Etcd34, v3 with { Buckets = buckets }, v2Bump: 0)
-                    {
-                        RestoredFrom = [snapshot.DeriveClusterId()],
-                    }.WriteTo([(target, identity)], static _ => { }));
-                console.Errors.WriteLine(
-                    $"restored snapshot {options.File} to {target.Path}, as member {identity.Member} of cluster {identity.Cluster}: "
-                    + $"{contents}. A snapshot has no v2 keys."
-                    + (isRaised ? " The revision is raised, so that clients notice the restore; --bump-revision 0 keeps it." : ""));
-            });
+            snapshot.ReadWhileChecking(options.SkipHashCheck ? null : RequireValidHash, check =>
+                snapshot.DataToRestore().UseRaised(isRaised ? RestoreBump.Margin : options.BumpRevision, target.Path, v3 =>
+                {
+                    var log = SavedSnapshot.LogFor(members.Count);
+                    using var step = console.Progress.Begin("writing the member");
+                    var contents = V3Contents.CountDuring(v3.Buckets, buckets =>
+                        new DataCopy(log, members, Dialect.Etcd34, v3 with { Buckets = buckets }, v2Bump: 0)
+                        {
+                            RestoredFrom = [snapshot.DeriveClusterId()],
+                            RequireValidSource = check,
+                        }.WriteTo([(target, identity)], static _ => { }));
+                    WarnIfStale(snapshot, options, console);
+                    console.Errors.WriteLine(
+                        $"restored snapshot {options.File} to {target.Path}, as member {identity.Member} of cluster {identity.Cluster}: "
+                        + $"{contents}. A snapshot has no v2 keys."
+                        + (isRaised ? " The revision is raised, so that clients notice the restore; --bump-revision 0 keeps it." : ""));
+                }));
         }
         catch (Exception problem) when (DataCopy.IsDataError(problem))
         {
@@ -68,18 +70,21 @@ internal static class SnapshotRestore
             : new DataDirectoryOptions { Path = path, WalPath = wal, Dialect = Dialect.Etcd34 };
     }
 
-    private static void CheckHash(SavedSnapshot snapshot, SnapshotRestoreOptions options, Terminal console)
+    private static void RequireValidHash(SavedSnapshot snapshot)
     {
-        if (!options.SkipHashCheck && !snapshot.HasHash)
+        if (!snapshot.HasHash)
         {
             throw V3Exit.Fail("snapshot missing hash but --skip-hash-check=false");
         }
 
-        if (!options.SkipHashCheck && snapshot.FindHashMismatch() is var (stored, computed))
+        if (snapshot.FindHashMismatch() is var (stored, computed))
         {
             throw V3Exit.Fail($"expected sha256 [{string.Join(' ', stored)}], got [{string.Join(' ', computed)}]");
         }
+    }
 
+    private static void WarnIfStale(SavedSnapshot snapshot, SnapshotRestoreOptions options, Terminal console)
+    {
         if (snapshot.Database is { IsFromNetcd: true, IsCurrent: false })
         {
             console.Errors.WriteLine(

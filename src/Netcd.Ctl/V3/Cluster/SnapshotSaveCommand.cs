@@ -86,13 +86,18 @@ internal static class SnapshotSaveCommand
         NetcdV3Client client, string path, ProgressLine progress, CancellationToken cancellationToken)
     {
         using var file = Create(path);
-        var (size, version) = await ReceiveAsync(client, file.Stream, progress, cancellationToken);
+        await using var content = new SnapshotFileStream(file.Stream);
+        var (size, version) = await ReceiveAsync(client, content, progress, cancellationToken);
         if (size % SectorBytes != SHA256.HashSizeInBytes)
         {
             throw Failed($"sha256 checksum not found [bytes: {size}]");
         }
 
-        RequireValidHash(file.Stream, progress);
+        if (!content.Finish())
+        {
+            throw Failed("the snapshot does not match its sha256 checksum, and was not saved; try again");
+        }
+
         using var step = progress.Begin("waiting for the disk");
         file.Commit();
         return version;
@@ -116,28 +121,6 @@ internal static class SnapshotSaveCommand
             var part = path + OutputFile.PartSuffix;
             var reason = failure is UnauthorizedAccessException ? "permission denied" : "no such file or directory";
             throw Failed($"could not open {part} (open {part}: {reason})");
-        }
-    }
-
-    private static void RequireValidHash(FileStream file, ProgressLine progress)
-    {
-        using var step = progress.Begin("checking the snapshot", ProgressUnit.Bytes, file.Length);
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var buffer = new byte[256 * 1024];
-        file.Position = 0;
-        for (var remaining = file.Length - SHA256.HashSizeInBytes; remaining > 0; remaining -= buffer.Length)
-        {
-            var chunk = buffer.AsSpan(0, (int)Math.Min(remaining, buffer.Length));
-            file.ReadExactly(chunk);
-            hash.AppendData(chunk);
-            step.Add(chunk.Length);
-        }
-
-        var stored = buffer.AsSpan(0, SHA256.HashSizeInBytes);
-        file.ReadExactly(stored);
-        if (!stored.SequenceEqual(hash.GetCurrentHash()))
-        {
-            throw Failed("the snapshot does not match its sha256 checksum, and was not saved; try again");
         }
     }
 

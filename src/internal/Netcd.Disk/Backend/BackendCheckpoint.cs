@@ -25,7 +25,7 @@ public static class BackendCheckpoint
     public static long Write(IFileSystem fileSystem, string path, IReadOnlyList<BucketSource> buckets, ulong consistentIndex) =>
         AtomicFile.Replace(fileSystem, path, file =>
         {
-            var output = new FileBufferWriter(file, offset: 0);
+            var output = new FileBufferWriter(file, offset: 0) { WritesBehind = true };
             var pages = new ChecksumWriter(output);
             var header = BackendBuilder.WriteWithoutHeader(buckets, consistentIndex, pages);
             output.Flush();

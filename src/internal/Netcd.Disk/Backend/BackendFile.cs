@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Microsoft.Extensions.Logging;
 using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Disk.Snapshots;
@@ -10,7 +11,7 @@ namespace Netcd.Disk.Backend;
 /// <summary>The <c>db</c> file in which etcd 3.4 stores its v3 data. netcd keeps it in a state that etcd can take over.</summary>
 /// <remarks>
 /// etcd 3.4 starts from a snapshot only if the backend's consistent index has reached it. A member that keeps v3 data commits
-/// to it (<see cref="InPlace.BackendStore"/>). Any other rewrites it with each snapshot, or only raises the index if it has v3 keys.
+/// to it (<see cref="BackendStore"/>). Any other rewrites it with each snapshot, or only raises the index if it has v3 keys.
 /// </remarks>
 internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILogger logger)
 {
@@ -57,7 +58,8 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
     /// <param name="index">The index of the snapshot.</param>
     /// <param name="cluster">The membership as of the snapshot.</param>
     /// <param name="revisions">The v3 buckets.</param>
-    public void WriteCheckpoint(ulong index, BackendMembership cluster, IReadOnlyList<BucketSource> revisions)
+    /// <param name="scratch">A file that has their values already; null to write them.</param>
+    public void WriteCheckpoint(ulong index, BackendMembership cluster, IReadOnlyList<BucketSource> revisions, ScratchBackend? scratch)
     {
         using var scope = _gate.EnterScope();
         if (RequireIndex(Summarize()) > index)
@@ -66,7 +68,15 @@ internal sealed class BackendFile(IFileSystem fileSystem, string directory, ILog
         }
 
         _isSynced = false;
-        BackendCheckpoint.Write(fileSystem, _path, BackendCheckpoint.BucketsOf(index, cluster, revisions), index);
+        if (scratch is null)
+        {
+            BackendCheckpoint.Write(fileSystem, _path, BackendCheckpoint.BucketsOf(index, cluster, revisions), index);
+        }
+        else
+        {
+            scratch.SaveAs(fileSystem, _path, new BackendCommit(index, cluster, revisions));
+        }
+
         _isSynced = true;
     }
 

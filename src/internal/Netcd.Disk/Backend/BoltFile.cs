@@ -29,7 +29,13 @@ public sealed class BoltFile
         Bytes = reader.EndOffset;
         IsFromNetcd = reader.IsFromNetcd;
         IsCurrent = BackendSummary.Read(reader).IsCurrent;
-        Buckets = [.. reader.Buckets.Select(name => new BucketSource(name, visit => reader.ReadPairs(name, visit)))];
+        Buckets =
+        [
+            .. reader.Buckets.Select(name => new BucketSource(name, visit => reader.ReadPairs(name, visit))
+            {
+                FindLastKey = () => reader.FindLastKey(name),
+            }),
+        ];
     }
 
     /// <summary>The size of all pages, used or free.</summary>
@@ -55,7 +61,7 @@ public sealed class BoltFile
     public long WriteDefragmented(IFileSystem fileSystem, string path, ulong consistentIndex) =>
         AtomicFile.Replace(fileSystem, path, file =>
         {
-            var output = new FileBufferWriter(file, offset: 0);
+            var output = new FileBufferWriter(file, offset: 0) { WritesBehind = true };
             BackendBuilder.Write(Buckets, consistentIndex, output, hasChecksums: false);
             output.Flush();
 

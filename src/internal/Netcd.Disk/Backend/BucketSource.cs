@@ -14,10 +14,23 @@ public sealed record BucketSource(string Name, Action<PairVisitor> Read)
     /// <summary>For the bucket of the keys: visits every record after a main revision, compacted or not.</summary>
     public Action<long, PairVisitor>? ReadAfter { get; init; }
 
+    /// <summary>Optionally finds the greatest key without a pass over all; null if there is none.</summary>
+    public Func<byte[]?>? FindLastKey { get; init; }
+
     /// <summary>Adds or replaces a pair. Its key must sort last, except in the <c>meta</c> bucket, which the writer sorts.</summary>
     public BucketSource With(byte[] newKey, byte[] newValue)
     {
-        return new(Name, visit => Visit(Read, visit)) { Measure = visit => Visit(Measure ?? Read, visit) };
+        return new(Name, visit => Visit(Read, visit))
+        {
+            Measure = visit => Visit(Measure ?? Read, visit),
+            ReadAfter = ReadAfter is not { } readAfter ? null : (main, visit) =>
+            {
+                if (RevisionKey.Read(newKey)?.Main > main)
+                {
+                    Visit(each => readAfter(main, each), visit);
+                }
+            },
+        };
 
         void Visit(Action<PairVisitor> read, PairVisitor visit)
         {

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
 using Netcd.Disk.Backend.Bolt;
+using Netcd.Disk.Backend.Indexing;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
@@ -15,23 +16,22 @@ namespace Netcd.Disk.Backend;
 /// <remarks>Not thread-safe. Disposing of it deletes the file unless it was adopted.</remarks>
 public sealed class IncomingBackend : IDisposable
 {
-    /// <summary>The transfer waits for each sync, and a member that needs a snapshot has no writes for which clients wait.</summary>
-    private const int UnsyncedBytesMax = 8 * 1024 * 1024;
-
     private readonly IFileSystem _fileSystem;
     private readonly string _path;
     private readonly IFile _file;
+    private readonly ArrivingLeaves _leaves;
     private readonly FileBufferWriter _data;
     private readonly long _start = Stopwatch.GetTimestamp();
     private bool _isAdopted;
     private bool _isHandedOver;
 
-    internal IncomingBackend(IFileSystem fileSystem, string path)
+    internal IncomingBackend(IFileSystem fileSystem, string path, HeaderWriter writeHeader)
     {
         _fileSystem = fileSystem;
         _path = path;
         _file = fileSystem.Open(path, FileOpenMode.CreatePrivate);
-        _data = new FileBufferWriter(_file, offset: 0, UnsyncedBytesMax);
+        _leaves = new ArrivingLeaves(_file, writeHeader);
+        _data = new FileBufferWriter(_file, offset: 0) { WritesBehind = true, OnWritten = _leaves.Add };
     }
 
     /// <summary>Receives the file's content.</summary>
@@ -43,14 +43,8 @@ public sealed class IncomingBackend : IDisposable
     /// <inheritdoc cref="DataDirectoryOptions.Timed"/>
     internal Action<DiskOperation, TimeSpan>? Timed { get; init; }
 
-    /// <summary>Returns the size that the meta pages at its start announce; null until they are written, or if they are invalid.</summary>
-    public long? TryReadExpectedBytes()
-    {
-        Span<byte> page = stackalloc byte[BoltMeta.Bytes];
-        return _file.Read(offset: 0, page) == page.Length && BoltMeta.Read(page, _path) is { } meta
-            ? (long)meta.Pages * meta.PageBytes
-            : null;
-    }
+    /// <inheritdoc cref="ArrivingLeaves.ExpectedBytes"/>
+    public long? ExpectedBytes => _leaves.ExpectedBytes;
 
     /// <summary>Reads the members and the cluster version, once the file is fully received.</summary>
     /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
@@ -63,9 +57,10 @@ public sealed class IncomingBackend : IDisposable
     /// <summary>Syncs the file once it is fully received, and reads its v3 data.</summary>
     /// <param name="buckets">The buckets to read, in order.</param>
     /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
+    /// <param name="visitHeader">If not null, it receives the keys that were indexed as they arrived, without long values.</param>
     /// <returns>The file's consistent index.</returns>
     /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
-    public ulong Finish(IEnumerable<string> buckets, BucketVisitor visit)
+    public ulong Finish(IEnumerable<string> buckets, BucketVisitor visit, HeaderVisitor? visitHeader)
     {
         _data.Flush();
         var syncStart = Stopwatch.GetTimestamp();
@@ -78,7 +73,7 @@ public sealed class IncomingBackend : IDisposable
             visit(BackendSchema.MetaBucket, UsersMarker.Key, []);
         }
 
-        Store = BackendStore.Open(_file, buckets, visit);
+        Store = new BackendStore(_file, buckets, visit, index: null, _leaves.To(visitHeader));
         return summary.Index
             ?? throw DataDirectoryException.BackendDamaged(_path, offset: null, "has no consistent index", "Check the leader's db.");
     }

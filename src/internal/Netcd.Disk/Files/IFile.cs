@@ -29,6 +29,11 @@ public interface IFile : IDisposable
     /// <summary>Writes data whose last pages of 4 KiB will be overwritten in small pieces.</summary>
     void WriteAhead(long offset, ReadOnlySpan<byte> data, int singlePages) => Write(offset, data);
 
+    /// <inheritdoc cref="Platform.SystemFiles.WriteBehind"/>
+    void WriteBehind(long start, long end)
+    {
+    }
+
     /// <summary>Truncates the file, or extends it with zeros.</summary>
     void SetLength(long length);
 

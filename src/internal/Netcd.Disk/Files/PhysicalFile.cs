@@ -69,6 +69,12 @@ internal sealed class PhysicalFile(PhysicalFileSystem fileSystem, string path, F
         }
     }
 
+    public void WriteBehind(long start, long end) =>
+        SystemErrors.Guard(Path, "sync", _ => SystemFiles.Current.WriteBehind(_handle, start, end));
+
+    /// <inheritdoc cref="SystemFiles.TryLink"/>
+    public bool TryLink(string name) => SystemFiles.Current.TryLink(_handle, name);
+
     public void SetLength(long length) => SystemErrors.Guard(Path, "resize", () =>
     {
         RandomAccess.SetLength(_handle, length);

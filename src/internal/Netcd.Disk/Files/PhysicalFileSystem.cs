@@ -27,6 +27,10 @@ public sealed class PhysicalFileSystem : IFileSystem
         _ => new PhysicalFile(this, path, Files.Create(path, isPrivate: IsAlwaysPrivate || use == FileOpenMode.CreatePrivate)),
     });
 
+    /// <inheritdoc cref="SystemFiles.CreateUnnamed"/>
+    internal PhysicalFile CreateUnnamed(string path) =>
+        SystemErrors.Guard(path, "open", () => new PhysicalFile(this, path, Files.CreateUnnamed(path)));
+
     internal void CountTransfer(int bytes) => Interlocked.Add(ref _transferredBytes, bytes);
 
     public bool FileExists(string path) => Attributes(path) is { } found && !found.HasFlag(FileAttributes.Directory);

@@ -1,15 +1,17 @@
 using System.Buffers;
 using System.Diagnostics;
 using Netcd.Disk.Files;
+using Netcd.Platform;
 using Netcd.Wire;
 
 namespace Netcd.Disk.Snapshots;
 
 /// <summary>Streams data to a file, and limits the amount of unsynced data.</summary>
 /// <remarks>A file system may make the WAL's fsync wait for all unsynced data. Syncing in small chunks keeps that wait short.</remarks>
-internal sealed class FileBufferWriter(IFile file, long offset, int unsyncedBytesMax = 1024 * 1024) : IBufferWriter<byte>
+internal sealed class FileBufferWriter(IFile file, long offset) : IBufferWriter<byte>
 {
     private const int BufferBytes = 256 * 1024;
+    private const int UnsyncedBytesMax = 1024 * 1024;
 
     private readonly long _start = offset;
     private byte[] _buffer = new byte[BufferBytes];
@@ -19,6 +21,12 @@ internal sealed class FileBufferWriter(IFile file, long offset, int unsyncedByte
 
     /// <summary>Whether <see cref="Crc"/> is computed.</summary>
     public bool HasCrc { get; init; }
+
+    /// <summary>Whether the disk works beside the writer, without syncs. It suits a large file where no client waits for a WAL.</summary>
+    public bool WritesBehind { get; init; }
+
+    /// <summary>Gets the offset, the buffer and the length of each write, once that has returned.</summary>
+    public Action<long, byte[], int>? OnWritten { get; init; }
 
     /// <summary>The CRC of everything flushed so far.</summary>
     public uint Crc { get; private set; }
@@ -52,13 +60,21 @@ internal sealed class FileBufferWriter(IFile file, long offset, int unsyncedByte
         _offset += _count;
         _unsyncedBytes += _count;
         _count = 0;
-        if (_unsyncedBytes >= unsyncedBytesMax)
+        if (WritesBehind && _unsyncedBytes >= SystemFiles.WriteBehindBytes)
+        {
+            // Writing to a page that is on its way to the device may wait for it.
+            var end = _offset - (_offset % BufferBytes);
+            file.WriteBehind(_offset - _unsyncedBytes, end);
+            _unsyncedBytes = _offset - end;
+        }
+        else if (!WritesBehind && _unsyncedBytes >= UnsyncedBytesMax)
         {
             file.Sync();
             _unsyncedBytes = 0;
         }
 
         DiskTime += Stopwatch.GetElapsedTime(start);
+        OnWritten?.Invoke(_offset - written.Length, _buffer, written.Length);
     }
 
     private void Reserve(int sizeHint)

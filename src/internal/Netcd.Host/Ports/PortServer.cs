@@ -82,11 +82,14 @@ public sealed class PortServer(
         _ => throw new UnreachableException($"{guard} is no guard."),
     });
 
+    /// <summary>Peers send whole stores. Clients are too many for large blocks.</summary>
+    private static int? BlockBytesOf(PortKind kind) => kind == PortKind.Peer ? 64 * 1024 : null;
+
     /// <summary>Each call has its own handshake queue, so peers and scrapers never wait for clients.</summary>
     private async Task<HttpListeners> ServeAsync(
         ConnectionLimit limit, ClientLockout? lockout, params (PortKind Kind, IHttpHandler Api, ConnectionHandler? Http2)[] kinds)
     {
-        var listeners = new HttpListeners(limit with { Guards = this }, loggers);
+        var listeners = new HttpListeners(limit with { Guards = this }, loggers, BlockBytesOf(kinds[0].Kind));
         var handshakes = new HandshakeQueue();
         foreach (var (kind, api, http2) in kinds)
         {
@@ -112,7 +115,7 @@ public sealed class PortServer(
             Abort = Abort,
             Lockout = lockout,
             Memory = port.Kind is PortKind.Peer or PortKind.Metrics ? null : Memory,
-            Tls = tls is null ? null : new TlsTermination(new TlsServer(tls, time), handshakes, log, time),
+            Tls = tls is null ? null : new TlsTermination(new TlsServer(tls, time), handshakes, log, time, BlockBytesOf(port.Kind)),
             PlainUntil = tls is null || port.ServesHttp ? CancellationToken.None
                 : port.Kind == PortKind.Peer && AcceptsPlainPeersUntil.CanBeCanceled ? AcceptsPlainPeersUntil
                 : new CancellationToken(canceled: true),

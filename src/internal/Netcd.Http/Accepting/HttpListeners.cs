@@ -23,17 +23,24 @@ public sealed class HttpListeners : IAsyncDisposable
     private readonly KestrelServer _server;
     private readonly KestrelServerOptions _options = new() { ApplicationServices = new NoServices() };
 
-    public HttpListeners(ConnectionLimit limit, ILoggerFactory loggers)
+    /// <param name="limit">Limits the connections.</param>
+    /// <param name="loggers">The log.</param>
+    /// <param name="blockBytes">How much to receive at once; null for little. Each connection with unread bytes holds that much.</param>
+    public HttpListeners(ConnectionLimit limit, ILoggerFactory loggers, int? blockBytes = null)
     {
-        var transport = new SocketTransportFactory(
-            Options.Create(new SocketTransportOptions
-            {
-                Backlog = ListenSocket.Backlog,
-                IOQueueCount = 0, // Use the thread pool directly: requests never block its threads, and this saves a thread hop.
-                UnsafePreferInlineScheduling = true,
-                CreateBoundListenSocket = endPoint => _sockets[endPoint],
-            }),
-            loggers);
+        var options = new SocketTransportOptions
+        {
+            Backlog = ListenSocket.Backlog,
+            IOQueueCount = 0, // Use the thread pool directly: requests never block its threads, and this saves a thread hop.
+            UnsafePreferInlineScheduling = true,
+            CreateBoundListenSocket = endPoint => _sockets[endPoint],
+        };
+        if (blockBytes is { } bytes && !new SocketBlocks(bytes).TryUseIn(options))
+        {
+            HttpLog.UnknownInternals(loggers.CreateLogger<HttpListeners>(), "Kestrel's sockets", Environment.Version);
+        }
+
+        var transport = new SocketTransportFactory(Options.Create(options), loggers);
         _server = new KestrelServer(
             Options.Create(_options), new LimitedListenerFactory(transport, limit, loggers), loggers);
     }

@@ -24,7 +24,7 @@ public sealed class Http2Server : ConnectionHandler, IAsyncDisposable
 
     private readonly Http2Options _options;
     private readonly HandoffListener _listener = new();
-    private readonly BlockPool _blocks = new();
+    private readonly BlockPool _blocks = new(blockBytes: 4096, freeBlocksMax: 4096);
     private readonly Lazy<Task<KestrelServer>> _kestrel;
 
     /// <param name="options">The limits.</param>

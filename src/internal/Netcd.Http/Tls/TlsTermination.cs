@@ -8,9 +8,10 @@ using Netcd.Platform.Tls;
 namespace Netcd.Http.Tls;
 
 /// <summary>Terminates TLS on the connections of a port. Thread-safe.</summary>
-public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRejectedConnectionListener rejections, TimeProvider time)
+public sealed class TlsTermination(
+    ITlsServer server, HandshakeQueue queue, IRejectedConnectionListener rejections, TimeProvider time, int? blockBytes = null)
 {
-    private static readonly StreamPipeReaderOptions ReaderOptions = new(leaveOpen: true, useZeroByteReads: true);
+    private readonly StreamPipeReaderOptions _readerOptions = new(bufferSize: blockBytes ?? -1, leaveOpen: true, useZeroByteReads: true);
 
     /// <summary>How long a port without plain HTTP waits for the first bytes.</summary>
     public static TimeSpan HelloTimeout => HandshakeTimeout.TimeMax;
@@ -41,7 +42,7 @@ public sealed class TlsTermination(ITlsServer server, HandshakeQueue queue, IRej
                 }
 
                 connection.Transport = new DecryptedPipe(
-                    PipeReader.Create(new TlsInputStream(tls.Stream, failure => OnReadFailed(connection, failure)), ReaderOptions),
+                    PipeReader.Create(new TlsInputStream(tls.Stream, failure => OnReadFailed(connection, failure)), _readerOptions),
                     new TlsOutput(tls.Stream, output));
                 await next(connection);
                 await ShutdownAsync(tls);

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Netcd.Mvcc.Alarms;
 using Netcd.Mvcc.Leases;
 using Netcd.Mvcc.Records;
@@ -23,6 +24,29 @@ public sealed class MvccLoader(bool keepsValues = true)
     public static bool Owns(string bucket, ReadOnlySpan<byte> key) => bucket == MvccBuckets.Meta
         ? key.SequenceEqual(MvccBuckets.ScheduledCompaction) || key.SequenceEqual(MvccBuckets.FinishedCompaction)
         : bucket is MvccBuckets.Keys or MvccBuckets.Leases or MvccBuckets.Alarms || AuthBuckets.Names.Contains(bucket);
+
+    /// <inheritdoc cref="HeaderWriter"/>
+    /// <remarks>A malformed record stays whole, so that <see cref="AddChange"/> refuses it.</remarks>
+    public static void WriteHeader(ReadOnlySpan<byte> stored, IBufferWriter<byte> header)
+    {
+        try
+        {
+            var fields = KeyValueFields.Read(stored);
+            if (fields.Value.Length > KeyRecord.InlineValueBytesMax && fields.StoredBytes == stored.Length)
+            {
+                fields = fields with { Value = [] };
+                fields.WriteTo(header.GetSpan(fields.StoredBytes)[..fields.StoredBytes]);
+                header.Advance(fields.StoredBytes);
+                return;
+            }
+        }
+        catch (MvccFormatException)
+        {
+            // See above.
+        }
+
+        header.Write(stored);
+    }
 
     /// <summary>Adds one entry of a bucket. Skips entries that do not belong to the store.</summary>
     /// <exception cref="MvccFormatException">The entry is not in etcd's format for that bucket.</exception>

@@ -9,6 +9,12 @@ internal static partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     public static partial int FDataSync(SafeFileHandle file);
 
+    [LibraryImport("libc", EntryPoint = "sync_file_range", SetLastError = true)]
+    public static partial int SyncRange(SafeFileHandle file, long offset, long bytes, uint flags);
+
+    [LibraryImport("libc", EntryPoint = "linkat", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int Link(int fromDirectory, string from, int toDirectory, string to, int flags);
+
     [LibraryImport("libc", EntryPoint = "preadv2")]
     public static partial nint PReadV2(SafeFileHandle file, in IoVector vector, int count, long offset, int flags);
 

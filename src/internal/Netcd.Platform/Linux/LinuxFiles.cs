@@ -15,6 +15,7 @@ internal sealed class LinuxFiles() : UnixFiles(CloseOnExec, DirectoryOnly)
     private const int AppendOnly = 0x400;
     private const int NonBlocking = 0x800;
     private const int CloseOnExec = 0x80000;
+    private const int Unnamed = 0x400000; // With DirectoryOnly, it is O_TMPFILE.
 
     // The commands and arguments of fcntl.
     private const int SetFlags = 4;
@@ -98,6 +99,35 @@ internal sealed class LinuxFiles() : UnixFiles(CloseOnExec, DirectoryOnly)
 
     public override void Sync(SafeFileHandle file) =>
         SystemCallException.ThrowIfFailed(UnixCalls.Retry(file, static file => LinuxCalls.FDataSync(file)));
+
+    /// <remarks>The wait reports a failed write in place of the next sync. A sandbox may lack the call.</remarks>
+    public override void WriteBehind(SafeFileHandle file, long start, long end)
+    {
+        const uint Write = 2, WriteAndWait = 7;
+        var error = UnixCalls.Retry(file, file => LinuxCalls.SyncRange(file, start, end - start, Write));
+        if (Translate(error) is Errno.NoSystemCall or Errno.NotSupported or Errno.NotPermitted)
+        {
+            Sync(file);
+            return;
+        }
+
+        SystemCallException.ThrowIfFailed(
+            error != 0 || start == 0 ? error : UnixCalls.Retry(file, file => LinuxCalls.SyncRange(file, offset: 0, start, WriteAndWait)));
+    }
+
+    /// <remarks>Some file systems, such as NFS, refuse the flag.</remarks>
+    public override FileStream CreateUnnamed(string path) =>
+        LinuxCalls.Open(Path.GetDirectoryName(path) ?? ".", Unnamed | DirectoryOnly | UnixCalls.ReadWrite | CloseOnExec, (int)OwnerOnly)
+            is >= 0 and var descriptor
+            ? new FileStream(new SafeFileHandle(descriptor, ownsHandle: true), FileAccess.ReadWrite, bufferSize: 0)
+            : base.CreateUnnamed(path);
+
+    /// <remarks>Only this way, through <c>/proc</c>, needs no privilege (open(2)).</remarks>
+    public override bool TryLink(SafeFileHandle file, string path)
+    {
+        const int WorkingDirectory = -100, FollowLink = 0x400;
+        return LinuxCalls.Link(WorkingDirectory, $"/proc/self/fd/{file.DangerousGetHandle()}", WorkingDirectory, path, FollowLink) == 0;
+    }
 
     /// <remarks>Takes the locks of both etcd 2.3 (flock) and 3.4 (fcntl, on the open file description).</remarks>
     public override bool TryLock(SafeFileHandle file) => base.TryLock(file) && IsLockAcquired(

@@ -1,6 +1,4 @@
 using System.Buffers;
-using System.Security.Cryptography;
-using Netcd.Disk.Files;
 
 namespace Netcd.Server.Backup;
 
@@ -9,26 +7,7 @@ namespace Netcd.Server.Backup;
 /// <param name="take">Gets each chunk, which is valid only during the call.</param>
 internal sealed class ChunkWriter(int chunkBytes, Action<ReadOnlyMemory<byte>> take) : IBufferWriter<byte>
 {
-    private const int FileChunkBytes = 1024 * 1024;
-
     private readonly ArrayBufferWriter<byte> _buffer = new();
-
-    /// <summary>Fills an empty file, without a sync.</summary>
-    /// <param name="file">The file.</param>
-    /// <param name="write">Writes the content.</param>
-    /// <param name="hash">Gets the content too, unless it is null.</param>
-    public static void Fill(IFile file, Action<IBufferWriter<byte>> write, IncrementalHash? hash)
-    {
-        var offset = 0L;
-        var output = new ChunkWriter(FileChunkBytes, chunk =>
-        {
-            hash?.AppendData(chunk.Span);
-            file.Write(offset, chunk.Span);
-            offset += chunk.Length;
-        });
-        write(output);
-        output.Flush();
-    }
 
     public void Advance(int count) => _buffer.Advance(count);
 

@@ -6,6 +6,7 @@ using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.Schema;
 using Netcd.Disk.Files;
 using Netcd.Mvcc.Persistence;
+using Netcd.Platform;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Entries;
@@ -29,6 +30,7 @@ public sealed class DataCopy
     private readonly V2StoreSnapshot _v2Store;
     private readonly BackendMembership _cluster;
     private readonly IReadOnlyList<BucketSource> _v3Buckets;
+    private readonly ScratchBackend? _scratch;
     private readonly Entry[] _v3Entries;
     private readonly HardState _state;
     private readonly ParentTimeline? _parentOfV3;
@@ -59,7 +61,7 @@ public sealed class DataCopy
         _snapshot = new SnapshotMetadata { Id = start, Voters = [.. ids[false].Order()], Learners = [.. ids[true].Order()] };
         _v2Store = store.Freeze();
         V2Keys = CountKeys(store);
-        _parentOfV3 = v3.Parent;
+        (_parentOfV3, _scratch) = (v3.Parent, v3.Scratch);
         var cluster = RestoredMember.ClusterOf(store, initialMembers);
 
         // As after etcdutl's restore, db keeps a version of 3.6 or later. Without it, netcd would write entries that stop those etcds.
@@ -89,6 +91,9 @@ public sealed class DataCopy
     /// <summary>Whether a <c>--force-new-cluster</c> at the first start counts as left over. It would split the new cluster.</summary>
     public bool IgnoresForce { get; init; }
 
+    /// <summary>Waits for a check of the source that runs beside the copy. If it throws, no directory gets its member.</summary>
+    public Action? RequireValidSource { get; init; }
+
     /// <summary>Returns the v2 store after all entries of a log.</summary>
     public static V2Store ReplayV2(RecoveredState content) =>
         LogReplay.RunV2(content, (DateTime.UtcNow - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick);
@@ -112,6 +117,7 @@ public sealed class DataCopy
                 Write(Files, directory.Prepare(), member.Identity, onEntriesWritten);
             }
 
+            RequireValidSource?.Invoke();
             staged.ForEach(static directory => directory.Publish());
         }
         finally
@@ -130,7 +136,15 @@ public sealed class DataCopy
             using (var file = Files.Open(temporary, FileOpenMode.CreatePrivate))
             {
                 using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-                ChunkWriter.Fill(file, output => SnapshotBackend.Write(_snapshot.Id.Index, _cluster, buckets, output), hash);
+                var output = new ChunkWriter(SystemFiles.WriteBehindBytes, chunk =>
+                {
+                    var start = file.Length;
+                    hash.AppendData(chunk.Span);
+                    file.Write(start, chunk.Span);
+                    file.WriteBehind(start, start + chunk.Length);
+                });
+                SnapshotBackend.Write(_snapshot.Id.Index, _cluster, buckets, output);
+                output.Flush();
                 file.Write(file.Length, hash.GetHashAndReset());
                 file.Sync();
             }
@@ -166,7 +180,7 @@ public sealed class DataCopy
         }
 
         directory.MarkSnapshot(_snapshot.Id, _cluster.Features.StoresRaftState ? _snapshot : null);
-        directory.SaveSnapshot(_snapshot, _cluster, _v3Buckets.Count > 0 ? _v3Buckets : null, _v2Store.WriteTo);
+        directory.SaveSnapshot(_snapshot, _cluster, _v3Buckets.Count > 0 ? _v3Buckets : null, _v2Store.WriteTo, _scratch);
         var written = 0;
         foreach (var entries in _v3Entries.Chunk(EntriesPerSave))
         {

@@ -4,10 +4,10 @@ using Netcd.Disk;
 using Netcd.Disk.Backend;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Disk.Backend.Schema;
-using Netcd.Disk.Files;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Commands;
 using Netcd.Mvcc.Compaction;
+using Netcd.Mvcc.Persistence;
 using Netcd.Raft.Log;
 using Netcd.Raft.Wire;
 using Netcd.Server.Cluster;
@@ -32,12 +32,11 @@ public sealed class LogReplay : IDisposable
 
     private readonly V2Applier _v2;
     private readonly MvccCommandApplier? _v3;
-    private readonly BackendStore? _file;
-    private readonly string? _scratchPath;
+    private readonly ScratchBackend? _scratch;
 
-    private LogReplay(AppliedState state, BackendStore? file, string? scratchPath, long leaseTtlSecondsMin)
+    private LogReplay(AppliedState state, ScratchBackend? scratch, long leaseTtlSecondsMin)
     {
-        (State, _file, _scratchPath) = (state, file, scratchPath);
+        (State, _scratch) = (state, scratch);
         _v2 = new V2Applier(state.V2Store, state.Cluster);
         _v3 = leaseTtlSecondsMin == 0 ? null : new MvccCommandApplier(state.V3Store, leaseTtlSecondsMin);
     }
@@ -49,7 +48,9 @@ public sealed class LogReplay : IDisposable
     internal AppliedState State { get; }
 
     /// <summary>The last compaction whose discarded values have left the scratch file; -1 for none.</summary>
-    internal long ReleasedRevision => _file?.CompactedRevision ?? -1;
+    internal long ReleasedRevision => _scratch?.Store.CompactedRevision ?? -1;
+
+    private bool IsForMember { get; init; }
 
     /// <summary>Loads the snapshot and applies every v2 request and membership change after it, committed or not.</summary>
     /// <param name="content">The snapshot and the log.</param>
@@ -69,7 +70,7 @@ public sealed class LogReplay : IDisposable
     private static AppliedState RunWithoutV3(RecoveredState content, long nowNs)
     {
         using var replay = new LogReplay(
-            AppliedState.Load(SnapshotData.Open(content), readBackend: null), file: null, scratchPath: null, leaseTtlSecondsMin: 0);
+            AppliedState.Load(SnapshotData.Open(content), readBackend: null), scratch: null, leaseTtlSecondsMin: 0);
         foreach (var entry in content.Entries)
         {
             replay.Apply(entry, ApplyRules.None, nowNs);
@@ -79,40 +80,25 @@ public sealed class LogReplay : IDisposable
     }
 
     /// <summary>Starts from a state of both stores.</summary>
-    /// <param name="near">A path that need not exist. The scratch file lies in the nearest directory that does.</param>
+    /// <param name="near">The place of the scratch file.</param>
     /// <param name="v2Data">The v2 store; null for an empty one.</param>
     /// <param name="writeBackend">Writes a <c>db</c>.</param>
     /// <param name="leaseTtlSecondsMin">The least TTL that the cluster grants; 0 if it skips all v3 entries.</param>
     internal static LogReplay Open(
-        string near, IEnumerable<ReadOnlyMemory<byte>>? v2Data, Action<IBufferWriter<byte>> writeBackend,
+        ScratchPlace near, IEnumerable<ReadOnlyMemory<byte>>? v2Data, Action<IBufferWriter<byte>> writeBackend,
         long leaseTtlSecondsMin = DefaultLeaseTtlSecondsMin)
     {
-        var folder = Path.GetFullPath(near);
-        while (!Directory.Exists(folder) && Path.GetDirectoryName(folder) is { } parent)
-        {
-            folder = parent;
-        }
-
-        var path = Path.Combine(folder, $"netcd-replay-{DataCopy.NewId():x16}.db");
-        var file = DataCopy.Files.Open(path, FileOpenMode.CreatePrivate);
+        var scratch = new ScratchBackend(DataCopy.Files, near, MvccLoader.WriteHeader);
         try
         {
-            if (!OperatingSystem.IsWindows())
-            {
-                File.Delete(path); // So that a killed process leaves no values behind.
-            }
-
-            ChunkWriter.Fill(file, writeBackend, hash: null);
-            BackendStore? store = null;
-            var state = AppliedState.Load(
-                v2Data, (buckets, visit) => (store = BackendStore.Open(new ScratchFile(file), buckets, visit)).Index, keepsValues: false);
-            state.Attach(store!, Memory, NullLogger.Instance); // The load has opened it.
-            return new LogReplay(state, store, path, leaseTtlSecondsMin);
+            writeBackend(scratch.Data);
+            var state = AppliedState.Load(v2Data, scratch.Open, keepsValues: false);
+            state.Attach(scratch.Store, Memory, NullLogger.Instance);
+            return new LogReplay(state, scratch, leaseTtlSecondsMin) { IsForMember = near.IsForMember };
         }
         catch
         {
-            file.Dispose();
-            File.Delete(path);
+            scratch.Dispose();
             throw;
         }
     }
@@ -120,13 +106,14 @@ public sealed class LogReplay : IDisposable
     /// <summary>Returns the content of <c>db</c> as of now, without the members. Apply nothing more while it is read.</summary>
     public IReadOnlyList<BucketSource> FreezeBuckets() => State.Freeze().Buckets;
 
-    public void Dispose()
+    public void Dispose() => _scratch?.Dispose();
+
+    /// <summary>Returns that content with the scratch file, if that is for a member. Apply nothing more then.</summary>
+    internal V3Data FreezeData()
     {
-        _file?.Dispose();
-        if (_scratchPath is not null)
-        {
-            File.Delete(_scratchPath);
-        }
+        var kept = IsForMember ? _scratch : null;
+        kept?.Compaction = CompactionOf(State.V3Store.FreezeCompaction());
+        return new V3Data(FreezeBuckets(), Entries: []) { Scratch = kept };
     }
 
     /// <param name="entry">The next entry.</param>
@@ -145,13 +132,15 @@ public sealed class LogReplay : IDisposable
     /// <summary>Frees the pages of the values that a compaction has discarded. Nobody may read those values any more.</summary>
     internal void Release(CompactedHistory history, ulong index)
     {
-        var compaction = new KeyCompaction(
-            history.Revision, from => history.ListSurvivors(from).Select(static left => new RevisionId(left.Main, left.Sub)));
-        while (_file?.CompactedRevision < history.Revision)
+        var compaction = CompactionOf(history);
+        while (_scratch?.Store.CompactedRevision < history.Revision)
         {
-            Save(_file, index, compaction);
+            Save(_scratch.Store, index, compaction);
         }
     }
+
+    private static KeyCompaction CompactionOf(CompactedHistory history) =>
+        new(history.Revision, from => history.ListSurvivors(from).Select(static left => new RevisionId(left.Main, left.Sub)));
 
     private V3Command? ApplyOrDecodeV3(Entry entry, ApplyRules defaultRules, long nowNs)
     {
@@ -180,13 +169,13 @@ public sealed class LogReplay : IDisposable
         }
     }
 
-    /// <summary>Moves new values to the file. Compacted ones stay there: only what survives is copied out.</summary>
+    /// <summary>Moves new values to the file. Compacted ones stay there until a release, or a restore.</summary>
     private void LimitMemory(ulong index)
     {
         var store = State.V3Store;
-        if (_file is not null && store.ReadSize().UnsavedBytes >= Memory.CommitBytes)
+        if (_scratch is not null && store.ReadSize().UnsavedBytes >= Memory.CommitBytes)
         {
-            Save(_file, index, compaction: null);
+            Save(_scratch.Store, index, compaction: null);
         }
 
         while (store.IsCompacting && store.ContinueCompaction())
@@ -201,31 +190,5 @@ public sealed class LogReplay : IDisposable
         file.Commit(new BackendCommit(index, BackendMembership.Empty, FreezeBuckets()) { Compaction = compaction });
         markSaved();
         State.V3Store.TrimValues();
-    }
-
-    /// <summary>A file that no crash needs.</summary>
-    private sealed class ScratchFile(IFile file) : IFile
-    {
-        public string Path
-        {
-            get => file.Path;
-            set => file.Path = value;
-        }
-
-        public long Length => file.Length;
-
-        public int Read(long offset, Span<byte> buffer) => file.Read(offset, buffer);
-
-        public void Write(long offset, ReadOnlySpan<byte> data) => file.Write(offset, data);
-
-        public void SetLength(long length) => file.SetLength(length);
-
-        public void Sync()
-        {
-        }
-
-        public bool TryLock() => true;
-
-        public void Dispose() => file.Dispose();
     }
 }

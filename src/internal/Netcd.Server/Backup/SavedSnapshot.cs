@@ -21,7 +21,7 @@ public sealed class SavedSnapshot : IDisposable
     private static readonly string[] OldClusterBuckets = ["members", "members_removed", "cluster"];
 
     private readonly IFile _file;
-    private bool _matchesHash;
+    private bool _trustsHash;
 
     private SavedSnapshot(IFile file) => _file = file;
 
@@ -29,7 +29,7 @@ public sealed class SavedSnapshot : IDisposable
     public bool HasHash => _file.Length > SHA256.HashSizeInBytes && _file.Length % SectorBytes == SHA256.HashSizeInBytes;
 
     /// <exception cref="DataDirectoryException">The file is not a database, or is corrupt.</exception>
-    public BoltFile Database => field ??= new BoltFile(_file, _matchesHash);
+    public BoltFile Database => field ??= new BoltFile(_file, _trustsHash);
 
     /// <inheritdoc cref="V3Data.StorageVersion"/>
     public Version? StorageVersion => Disk.Backend.Schema.StorageVersion.Read(DataCopy.Files, _file.Path);
@@ -107,6 +107,32 @@ public sealed class SavedSnapshot : IDisposable
         }
     }
 
+    /// <summary>Reads the file while another thread checks its hash. A failure of that check replaces any other.</summary>
+    /// <param name="requireValidHash">The check; null for none.</param>
+    /// <param name="read">Gets a function that waits for the check. Call it before any result counts.</param>
+    public void ReadWhileChecking(Action<SavedSnapshot>? requireValidHash, Action<Action> read)
+    {
+        if (requireValidHash is null || !HasHash)
+        {
+            requireValidHash?.Invoke(this);
+            read(static () => { });
+            return;
+        }
+
+        _trustsHash = true;
+        using var same = Open(_file.Path, DataCopy.Files); // Its reads are no part of the progress that the copy shows.
+        var check = Task.Factory.StartNew(
+            () => requireValidHash(same), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        try
+        {
+            read(check.GetAwaiter().GetResult);
+        }
+        finally
+        {
+            check.GetAwaiter().GetResult();
+        }
+    }
+
     /// <summary>Compares the trailing hash with the content. Returns null if they match.</summary>
     public (byte[] Stored, byte[] Computed)? FindHashMismatch()
     {
@@ -121,8 +147,8 @@ public sealed class SavedSnapshot : IDisposable
         ArrayPool<byte>.Shared.Return(buffer);
         var (stored, computed) = (new byte[SHA256.HashSizeInBytes], hash.GetHashAndReset());
         _file.Read(end, stored);
-        _matchesHash = stored.AsSpan().SequenceEqual(computed);
-        return _matchesHash ? null : (stored, computed);
+        _trustsHash = stored.AsSpan().SequenceEqual(computed);
+        return _trustsHash ? null : (stored, computed);
     }
 
     public void Dispose() => _file.Dispose();

@@ -29,7 +29,14 @@ public static class StoredBuckets
         var revision = Load(buckets, [MvccBuckets.Meta]).CurrentRevision;
         foreach (var keys in buckets.Where(static bucket => bucket.Name == MvccBuckets.Keys))
         {
-            (keys.Measure ?? keys.Read)((key, _) => revision = Math.Max(revision, StoredChange.RevisionOf(key)));
+            if (keys.FindLastKey is null)
+            {
+                (keys.Measure ?? keys.Read)((key, _) => revision = Math.Max(revision, StoredChange.RevisionOf(key)));
+            }
+            else if (keys.FindLastKey() is { } last)
+            {
+                revision = Math.Max(revision, StoredChange.RevisionOf(last));
+            }
         }
 
         return revision;

@@ -31,6 +31,9 @@ public sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList<E
     /// <summary>What a snapshot file says of the timeline that it was restored from; null if nothing.</summary>
     public ParentTimeline? Parent { get; init; }
 
+    /// <summary>A file that has the values of the buckets already, and becomes the <c>db</c> of a member; null if there is none.</summary>
+    public ScratchBackend? Scratch { get; init; }
+
     public bool IsEmpty => Buckets.Count + Entries.Count == 0;
 
     public static bool IsV3(Entry entry) =>
@@ -94,7 +97,7 @@ public sealed record V3Data(IReadOnlyList<BucketSource> Buckets, IReadOnlyList<E
 
         var raised = RevisionBump.Apply(buckets, bump)
             ?? throw new IOException($"--bump-revision {bump} leaves no revision for later writes");
-        use(new V3Data(raised, remaining) { StorageVersion = StorageVersion, Parent = Parent });
+        use(new V3Data(raised, remaining) { StorageVersion = StorageVersion, Parent = Parent, Scratch = replay is null ? Scratch : null });
 
         static bool IsOfUsers(BucketSource bucket) => bucket.Name is MvccBuckets.Auth or MvccBuckets.Users or MvccBuckets.Roles;
     }

@@ -70,7 +70,7 @@ internal sealed class SnapshotReceiver(
         CancellationToken cancellationToken)
     {
         var file = directory.ReceiveSnapshot();
-        var backend = directory.ReceiveBackend();
+        var backend = directory.ReceiveBackend(MvccLoader.WriteHeader);
         Message? message = null;
         var progress = _progress = new SnapshotProgress(time.GetTimestamp());
         Interlocked.Increment(ref _receivingCount);
@@ -117,32 +117,28 @@ internal sealed class SnapshotReceiver(
 
         void CountData(long bytes) => _progress = progress = progress with { Bytes = bytes };
 
-        void CountBackend(long dataBytes, long bytes)
-        {
-            if (progress.ExpectedBytes == 0 && backend.TryReadExpectedBytes() is { } expected)
-            {
-                progress = progress with { ExpectedBytes = dataBytes + expected };
-            }
-
-            CountData(dataBytes + bytes);
-        }
+        void CountBackend(long dataBytes, long bytes) =>
+            _progress = progress = progress with { Bytes = dataBytes + bytes, ExpectedBytes = dataBytes + backend.ExpectedBytes ?? 0 };
     }
 
     private static async Task<long> CopyAsync(Func<Memory<byte>, ValueTask<int>> readAsync, IBufferWriter<byte> to, Action<long> onCopied)
     {
-        var total = 0L;
-        while (true)
+        for (var total = 0L; ;)
         {
-            var count = await readAsync(to.GetMemory(BufferBytes));
+            var buffer = to.GetMemory(BufferBytes);
+            var filled = 0;
+            while (filled < buffer.Length && await readAsync(buffer[filled..]) is > 0 and var count)
+            {
+                filled += count;
+                onCopied(total += count);
+            }
+
             await Task.Yield(); // Leave the socket thread, which also carries heartbeats: the next steps block on the disk.
-            if (count == 0)
+            to.Advance(filled);
+            if (filled < buffer.Length)
             {
                 return total;
             }
-
-            to.Advance(count);
-            total += count;
-            onCopied(total);
         }
     }
 

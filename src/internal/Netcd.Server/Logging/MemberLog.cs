@@ -174,6 +174,10 @@ internal static partial class MemberLog
         Message = "start to send snapshot [index: {Index}, to {Member}]")]
     public static partial void SendsSnapshot(ILogger logger, ulong index, MemberId member);
 
+    [LoggerMessage(EventId = 6483, Level = LogLevel.Information,
+        Message = "the cluster has no voter to spare, so the snapshot to {Member} hurries, even if that slows writes")]
+    public static partial void SnapshotHurries(ILogger logger, MemberId member);
+
     [LoggerMessage(EventId = 6480, Level = LogLevel.Information, Message = "member {Member} catches up from the WAL, from index {Index}")]
     public static partial void CatchesUpFromWal(ILogger logger, MemberId member, ulong index);
 

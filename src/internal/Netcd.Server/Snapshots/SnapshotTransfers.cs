@@ -70,6 +70,7 @@ internal sealed class SnapshotTransfers(
         {
             var isStalled = time.GetElapsedTime(transfer.ProgressedAt) >= StallTimeMax;
             transfer.Values = isStalled ? transfer.Values.Loosen() : transfer.Values.Tighten();
+            SetHurry(transfer);
         }
 
         for (_ticks++; _pauses is [var pause, ..] && pause.UntilTick <= _ticks; _pauses.RemoveAt(0))
@@ -107,13 +108,29 @@ internal sealed class SnapshotTransfers(
         var transfer = new Transfer(message.To, index) { Values = state.V3Store.PinValues(), ProgressedAt = time.GetTimestamp() };
         _transfers.Add(transfer);
         MemberLog.SendsSnapshot(logger, index, message.To);
+        SetHurry(transfer);
         peers.SendSnapshot(message with { Snapshot = metadata, History = node.History }, new SnapshotContent(
             frozen,
-            output => SnapshotBackend.Write(index, cluster, pacer.Pace(frozen.Buckets, () => !directory.HasSpareRoom), output),
+            output => pacer.Transfer(
+                frozen.Buckets, isUrgent: () => !directory.HasSpareRoom, () => transfer.Hurries,
+                buckets => SnapshotBackend.Write(index, cluster, buckets, output)),
             () => OnProgress(transfer)));
     }
 
     public bool IsSendingTo(MemberId member) => _transfers.Exists(transfer => transfer.To == member && transfer.IsRunning);
+
+    /// <summary>A transfer hurries while the loss of one more voter would cost the quorum.</summary>
+    private void SetHurry(Transfer transfer)
+    {
+        var hurries = transfer.IsRunning && node.Configuration.Quorum
+            >= node.Configuration.Voters.Count(voter => voter == node.Id || (peers.ActiveSince(voter) is not null && !IsSendingTo(voter)));
+        if (hurries && !transfer.Hurries)
+        {
+            MemberLog.SnapshotHurries(logger, transfer.To);
+        }
+
+        transfer.Hurries = hurries;
+    }
 
     /// <summary>Runs on the sender's thread.</summary>
     private void OnProgress(Transfer transfer)
@@ -140,6 +157,13 @@ internal sealed class SnapshotTransfers(
 
         /// <summary>Keeps the snapshot's values readable until it is sent.</summary>
         public ValuePin Values { get; set; }
+
+        /// <summary>Any thread.</summary>
+        public bool Hurries
+        {
+            get => Volatile.Read(ref field);
+            set => Volatile.Write(ref field, value);
+        }
 
         /// <summary>A timestamp. Any thread.</summary>
         public long ProgressedAt

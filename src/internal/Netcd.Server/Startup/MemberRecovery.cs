@@ -58,7 +58,7 @@ internal static class MemberRecovery
         {
             return (usesIndex ? TryLoadIndexed(directory, recovery) : null) ?? AppliedState.Load(
                 SnapshotData.Open(recovery),
-                (buckets, visit) => directory.Startup.ReadV3Data(buckets, visit, visitHeader: null),
+                (buckets, visit, _) => directory.Startup.ReadV3Data(buckets, visit, visitHeader: null),
                 keepsValues);
         }
         catch (V2StoreFormatException malformed)
@@ -79,7 +79,7 @@ internal static class MemberRecovery
     {
         try
         {
-            return AppliedState.LoadIndexed(SnapshotData.Open(recovery), directory);
+            return AppliedState.Load(SnapshotData.Open(recovery), directory.Startup.ReadV3Data, keepsValues: false);
         }
         catch (Exception failure) when (failure is DataDirectoryException or MvccFormatException)
         {

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Netcd.Disk;
 using Netcd.Disk.Backend.InPlace;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Persistence;
@@ -56,15 +55,10 @@ internal sealed class AppliedState
     public static AppliedState Load(IEnumerable<ReadOnlyMemory<byte>>? snapshotData, BucketReader? readBackend, bool keepsValues = true)
     {
         var state = new AppliedState(snapshotData is null ? new V2Store() : V2Store.Load(snapshotData), keepsValues);
-        state.LoadBuckets(readBackend);
-        return state;
-    }
-
-    /// <summary>Loads the state at a restart, and reads from <c>db</c> only the keys that the saved index lacks.</summary>
-    public static AppliedState LoadIndexed(IEnumerable<ReadOnlyMemory<byte>>? snapshotData, DataDirectory directory)
-    {
-        var state = new AppliedState(snapshotData is null ? new V2Store() : V2Store.Load(snapshotData), keepsValues: false);
-        state.LoadBuckets((buckets, visit) => directory.Startup.ReadV3Data(buckets, visit, state._v3.LoadHeader));
+        var names = state._owners.SelectMany(static owner => owner.Buckets).Distinct();
+        state.ConsistentIndex = readBackend?.Invoke(names, state.LoadKey, keepsValues ? null : state._v3.LoadHeader) ?? 0;
+        Array.ForEach(state._owners, static owner => owner.FinishLoad());
+        state.Cluster.Load(state._cluster.Loaded with { Index = state.ConsistentIndex });
         return state;
     }
 
@@ -93,13 +87,6 @@ internal sealed class AppliedState
         }
 
         ConsistentIndex = loaded.ConsistentIndex;
-    }
-
-    private void LoadBuckets(BucketReader? readBackend)
-    {
-        ConsistentIndex = readBackend?.Invoke(_owners.SelectMany(static owner => owner.Buckets).Distinct(), LoadKey) ?? 0;
-        Array.ForEach(_owners, static owner => owner.FinishLoad());
-        Cluster.Load(_cluster.Loaded with { Index = ConsistentIndex });
     }
 
     private void LoadKey(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)

@@ -24,8 +24,11 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
     /// <summary>After so many ticks without a sync the member is idle, and after so many without a step the work is over.</summary>
     private const int QuietTicks = 10;
 
+    /// <summary>A transfer asks for its rate after so many bytes.</summary>
+    private const long TransferStepBytes = 256 << 10;
+
     /// <summary>After a slow sync, steps grow by the share of this time that a tick takes.</summary>
-    private static readonly TimeSpan GrowthTime = TimeSpan.FromSeconds(1.6);
+    internal static readonly TimeSpan GrowthTime = TimeSpan.FromSeconds(1.6);
 
     /// <summary>A job makes up for at most this much time in one step.</summary>
     private static readonly TimeSpan CatchUpTimeMax = TimeSpan.FromSeconds(1);
@@ -34,14 +37,17 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
     private static readonly TimeSpan FastSyncTime = TimeSpan.FromMilliseconds(1);
 
     private readonly object _gate = new(); // Streams wait on it.
+    private readonly TimeSpan _tickInterval = tickInterval;
     private readonly double _growth = Math.Min(tickInterval / GrowthTime, 1);
     private readonly LatencyBaseline _syncs = new();
     private readonly LatencyBaseline _commits = new();
+    private readonly List<TransferPacer> _transfers = [];
     private long _stepBytes = Math.Max(FullStepBytes, BytesMinIn(tickInterval));
     private bool _isSlowStart = true;
     private long? _syncStartedAt;
     private long _tick = QuietTicks;
     private long _lastSyncTick;
+    private long _lastCommitTick;
     private long _lastStepTick;
     private long _lastFullStepTick;
 
@@ -67,7 +73,11 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
     {
         lock (_gate)
         {
-            ObserveSync();
+            if (ObserveSync() is { } elapsed && _tick - _lastCommitTick >= QuietTicks)
+            {
+                TellTransfers(elapsed); // It is all that a follower knows of the clients' writes.
+            }
+
             _syncStartedAt = null;
         }
     }
@@ -79,6 +89,8 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
         lock (_gate)
         {
             _commits.Add(elapsed);
+            _lastCommitTick = _tick;
+            TellTransfers(elapsed);
         }
     }
 
@@ -101,20 +113,34 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
     /// <param name="isUrgent">Whether the reader must not wait now.</param>
     public BucketSource[] Pace(IEnumerable<BucketSource> buckets, Func<bool> isUrgent)
     {
-        var leftBytes = 0L;
         var stepTick = 0L;
-        return [.. buckets.Select(bucket => bucket with { Read = visit => WorkerPool.RunAsWorker(() => bucket.Read(Paced(visit))) })];
+        return InSteps(buckets, _ => isUrgent() ? StepBytesMin : WaitForStep(ref stepTick));
+    }
 
-        PairVisitor Paced(PairVisitor visit) => (key, value) =>
+    /// <summary>Sends buckets to a peer on this thread, at the rate of a <see cref="TransferPacer"/>.</summary>
+    /// <param name="buckets">The buckets.</param>
+    /// <param name="isUrgent">Whether the sender must not wait now.</param>
+    /// <param name="hurries">Whether it must keep half of its best rate now.</param>
+    /// <param name="send">Reads the buckets that it gets.</param>
+    public void Transfer(IEnumerable<BucketSource> buckets, Func<bool> isUrgent, Func<bool> hurries, Action<BucketSource[]> send)
+    {
+        TransferPacer transfer;
+        lock (_gate)
         {
-            if (leftBytes <= 0)
-            {
-                leftBytes = isUrgent() ? StepBytesMin : WaitForStep(ref stepTick);
-            }
+            _transfers.Add(transfer = new TransferPacer((_syncs.Usual > _commits.Usual ? _syncs : _commits).SlowAfter, time));
+        }
 
-            leftBytes -= key.Length + value.Length;
-            visit(key, value);
-        };
+        try
+        {
+            send(InSteps(buckets, sentBytes => isUrgent() ? StepBytesMin : WaitForRate(transfer, sentBytes, hurries())));
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _transfers.Remove(transfer);
+            }
+        }
     }
 
     /// <summary>Does some work on this thread, and blocks between its steps.</summary>
@@ -138,7 +164,11 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
     {
         lock (_gate)
         {
-            ObserveSync(); // One that still runs counts too.
+            if (ObserveSync() is { } running && running > _tickInterval) // One that still runs counts too.
+            {
+                TellTransfers(running);
+            }
+
             Adjust();
             _tick++;
             Monitor.PulseAll(_gate);
@@ -147,12 +177,46 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
 
     private static long BytesMinIn(TimeSpan span) => (long)(BytesPerSecondMin * span.TotalSeconds);
 
-    private void ObserveSync()
+    /// <param name="buckets">The buckets.</param>
+    /// <param name="beginStep">Gets the bytes of the last step, may block, and returns those of the next.</param>
+    private static BucketSource[] InSteps(IEnumerable<BucketSource> buckets, Func<long, long> beginStep)
     {
-        if (_syncStartedAt is { } startedAt)
+        var (doneBytes, stepBytes) = (0L, 0L);
+        return [.. buckets.Select(bucket => bucket with { Read = visit => WorkerPool.RunAsWorker(() => bucket.Read(Paced(visit))) })];
+
+        PairVisitor Paced(PairVisitor visit) => (key, value) =>
         {
-            _syncs.Add(time.GetElapsedTime(startedAt));
-            _lastSyncTick = _tick;
+            if (doneBytes >= stepBytes)
+            {
+                (stepBytes, doneBytes) = (beginStep(doneBytes), 0);
+            }
+
+            doneBytes += key.Length + value.Length;
+            visit(key, value);
+        };
+    }
+
+    private TimeSpan? ObserveSync()
+    {
+        if (_syncStartedAt is not { } startedAt)
+        {
+            return null;
+        }
+
+        var elapsed = time.GetElapsedTime(startedAt);
+        _syncs.Add(elapsed);
+        _lastSyncTick = _tick;
+        return elapsed;
+    }
+
+    private void TellTransfers(TimeSpan write)
+    {
+        foreach (var transfer in _transfers)
+        {
+            if (transfer.OnWrite(write))
+            {
+                Guards?.Report(Guard.BackgroundPacer);
+            }
         }
     }
 
@@ -160,7 +224,7 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
     {
         var isIdle = _tick - _lastSyncTick >= QuietTicks;
         var isWorking = _tick - _lastStepTick < QuietTicks;
-        var isUsual = !isWorking || _stepBytes == StepBytesMin; // The smallest steps are not what slows a disk.
+        var isUsual = isWorking ? _stepBytes == StepBytesMin : _transfers.Count == 0; // The smallest steps are not what slows a disk.
         var hasSlowSync = _syncs.EndTick(isUsual);
         var hasSlowCommit = _commits.EndTick(isUsual);
         if (isIdle || !isWorking)
@@ -192,6 +256,25 @@ internal sealed class BackgroundPacer(TimeSpan tickInterval, TimeProvider time)
 
             stepTick = _tick;
             return BeginStep(behindSince: null);
+        }
+    }
+
+    private long WaitForRate(TransferPacer transfer, long sentBytes, bool hurries)
+    {
+        Invariant.Holds(IMemberThreads.MayBlock);
+        lock (_gate)
+        {
+            transfer.Hurries = hurries;
+            var delay = transfer.Charge(sentBytes);
+
+            // On a clock that stands still, it waits only once.
+            for (long? waitedAt = null; delay.TotalMilliseconds >= 1 && waitedAt != time.GetTimestamp(); delay = transfer.Charge(bytes: 0))
+            {
+                waitedAt = time.GetTimestamp();
+                Monitor.Wait(_gate, delay < _tickInterval ? delay : _tickInterval);
+            }
+
+            return TransferStepBytes;
         }
     }
 }

@@ -11,6 +11,8 @@ internal sealed class LatencyBaseline
     /// <summary>It follows peaks, so that noise slows no work.</summary>
     public TimeSpan Usual { get; private set; }
 
+    public TimeSpan SlowAfter => (2 * Usual) + Tolerance;
+
     public void Add(TimeSpan elapsed) => _slowestInTick = _slowestInTick > elapsed ? _slowestInTick : elapsed;
 
     /// <summary>Returns whether the tick had a slow operation.</summary>
@@ -28,6 +30,6 @@ internal sealed class LatencyBaseline
             Usual += (slowest - Usual) / (slowest > Usual ? 4 : 32);
         }
 
-        return slowest > (2 * Usual) + Tolerance;
+        return slowest > SlowAfter;
     }
 }

@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace Netcd.Wire.Buckets;
 
 /// <summary>Receives a record of the bucket <c>key</c> without its long value.</summary>
@@ -8,3 +10,6 @@ public delegate void HeaderVisitor(RevisionKey key, ReadOnlySpan<byte> header, i
 
 /// <summary>Visits the records that memory has from one revision up to another, in order.</summary>
 public delegate void HeaderSource(RevisionKey first, RevisionKey last, HeaderVisitor visit);
+
+/// <summary>Writes the header of a whole record, as <see cref="HeaderVisitor"/> takes it. It throws at no input.</summary>
+public delegate void HeaderWriter(ReadOnlySpan<byte> stored, IBufferWriter<byte> header);

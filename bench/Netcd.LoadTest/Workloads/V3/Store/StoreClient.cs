@@ -45,14 +45,13 @@ internal sealed class StoreClient(IPEndPoint server) : IDisposable
     /// <summary>Puts numbered keys, in transactions of up to 100 keys and 1 MB.</summary>
     public void Fill(string prefix, int keyCount, int valueBytes, long lease = 0)
     {
-        var value = new byte[valueBytes];
-        Random.Shared.NextBytes(value); // A disk may store zeros faster.
         var batches = Enumerable.Range(start: 0, keyCount).Chunk(Math.Clamp(TxnBytesMax / valueBytes, 1, TxnOpsMax));
         Parallel.ForEach(batches, new ParallelOptions { MaxDegreeOfParallelism = TxnsInFlight }, batch =>
         {
             using var txn = new MemoryStream();
             foreach (var number in batch)
             {
+                var value = ObjectLikeValues.Of(number, valueBytes);
                 txn.Write(ProtoField.Bytes(field: 2, ProtoField.Bytes(field: 2, PutRequest(Key(prefix, number), value, lease))));
             }
 

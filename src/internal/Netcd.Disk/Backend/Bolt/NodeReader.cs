@@ -19,6 +19,10 @@ internal sealed class NodeReader(BoltReader reader)
     private bool _hasSums;
     private int _end;
 
+    /// <summary>Reads only nodes that lie within a buffer, which has the file's bytes from an offset on.</summary>
+    public NodeReader(BoltReader reader, long offset, byte[] buffer, int bytes)
+        : this(reader) => (_windowOffset, _window, _windowBytes) = (offset, buffer, bytes);
+
     public long Offset { get; private set; }
 
     /// <summary>0 for an inline bucket.</summary>

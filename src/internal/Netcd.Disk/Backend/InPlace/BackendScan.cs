@@ -7,11 +7,12 @@ using Netcd.Wire.Buckets;
 namespace Netcd.Disk.Backend.InPlace;
 
 /// <summary>Reads a whole <c>db</c> of any program once: verifies it, and finds its used pages and the place of each revision.</summary>
-/// <remarks>It skips the nodes that a saved index has.</remarks>
+/// <remarks>It skips the nodes that a saved index has, or that were verified as they arrived.</remarks>
 internal sealed class BackendScan
 {
     private readonly BoltReader _reader;
     private readonly IndexLookup? _index;
+    private readonly Func<NodePlace, StoredLeaf?>? _takeArrived;
     private readonly long _fileBytes;
     private readonly List<LeafGroup> _groups = [];
     private readonly List<StoredLeaf> _leaves = [];
@@ -22,11 +23,13 @@ internal sealed class BackendScan
     /// <param name="buckets">The buckets to pass on, in order.</param>
     /// <param name="visit">Receives the bucket name, key and value of each pair. They are valid only during the call.</param>
     /// <param name="index">The saved index; null to read every value.</param>
+    /// <param name="takeArrived">Passes on the records of a leaf that need not be read, and returns it.</param>
     /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
-    public BackendScan(IFile file, IEnumerable<string> buckets, BucketVisitor visit, IndexLookup? index)
+    public BackendScan(
+        IFile file, IEnumerable<string> buckets, BucketVisitor visit, IndexLookup? index, Func<NodePlace, StoredLeaf?>? takeArrived = null)
     {
         _reader = new BoltReader(file);
-        _index = index;
+        (_index, _takeArrived) = (index, takeArrived);
         _fileBytes = file.Length;
         var root = new NodeReader(_reader);
         root.Read(_reader.Root);
@@ -73,7 +76,7 @@ internal sealed class BackendScan
 
         if (name == BackendSchema.KeyBucket)
         {
-            new BoltTreeWalker(_reader, visit) { OnNode = AddKeyNode, Skips = TryLoadFromIndex }.Read(root);
+            new BoltTreeWalker(_reader, visit) { OnNode = AddKeyNode, Skips = tree => TryTakeArrived(tree) || TryLoadFromIndex(tree) }.Read(root);
         }
         else
         {
@@ -83,6 +86,24 @@ internal sealed class BackendScan
 
     private void Walk(NodePlace root, PairVisitor visit) =>
         new BoltTreeWalker(_reader, visit) { OnNode = node => OtherPages.Add((Mark(node.Offset, node.Pages), node.Pages)) }.Read(root);
+
+    private bool TryTakeArrived(BoltSubtree tree)
+    {
+        if (_takeArrived?.Invoke(tree.Root) is not { } leaf)
+        {
+            return false;
+        }
+
+        AddLeaf(leaf);
+        return true;
+    }
+
+    private void AddLeaf(StoredLeaf leaf)
+    {
+        Mark(leaf.Offset, leaf.Pages);
+        _leaves.Add(leaf);
+        _last = leaf.Last;
+    }
 
     /// <summary>Takes a branch with its leaves, or one leaf, from the index. The nodes of an etcd have no sums, and are all read.</summary>
     private bool TryLoadFromIndex(BoltSubtree tree)
@@ -119,10 +140,7 @@ internal sealed class BackendScan
 
         void Add(IndexEntry source, int at)
         {
-            var leaf = source.Leaves[at];
-            Mark(leaf.Offset, leaf.Pages);
-            _leaves.Add(leaf);
-            _last = leaf.Last;
+            AddLeaf(source.Leaves[at]);
             _index.Load(source, at);
         }
     }
@@ -136,30 +154,15 @@ internal sealed class BackendScan
         }
         else if (node.IsLeaf)
         {
-            _leaves.Add(new StoredLeaf(node.Offset, node.Pages, node.HasChecksum, node.Sum, ReadValues(node)));
+            _leaves.Add(StoredLeaf.TryRead(node, _last)
+                ?? throw _reader.Malformed(node.Offset, $"a key of the page at byte {node.Offset} is no revision, or is out of order"));
+            _last = _leaves[^1].Last;
         }
         else
         {
             EndGroup();
             _branch = (new BoltPointer((ulong)page, node.Sum), node.Pages, node.Count);
         }
-    }
-
-    private StoredValue[] ReadValues(NodeReader leaf)
-    {
-        var values = new StoredValue[leaf.Count];
-        for (var i = 0; i < values.Length; i++)
-        {
-            if (RevisionId.Read(leaf.KeyAt(i), out var isTombstone) is not { } id || _last?.IsBefore(id) == false)
-            {
-                throw _reader.Malformed(leaf.Offset, $"a key of the page at byte {leaf.Offset} is no revision, or is out of order");
-            }
-
-            values[i] = new StoredValue(id, isTombstone, leaf.ValueOffsetAt(i), leaf.ValueAt(i).Length, leaf.ValueCrcAt(i));
-            _last = id;
-        }
-
-        return values;
     }
 
     /// <summary>Keeps the branch above the leaves if it vouches for them. Otherwise the first commit writes a new one.</summary>

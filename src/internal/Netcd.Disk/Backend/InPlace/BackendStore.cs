@@ -46,10 +46,11 @@ public sealed class BackendStore : IDisposable
     private long _blockingReads;
 
     /// <summary>Reads a file of netcd or etcd, and changes nothing before the first commit.</summary>
-    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor, IndexLookup)"/>
-    internal BackendStore(IFile file, IEnumerable<string> buckets, BucketVisitor visit, IndexLookup? index)
+    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor, IndexLookup, Func{NodePlace, StoredLeaf?})"/>
+    internal BackendStore(
+        IFile file, IEnumerable<string> buckets, BucketVisitor visit, IndexLookup? index, Func<NodePlace, StoredLeaf?>? takeArrived = null)
     {
-        var scan = new BackendScan(file, buckets, visit, index);
+        var scan = new BackendScan(file, buckets, visit, index, takeArrived);
         var keys = scan.Keys;
         _file = file;
         _allocator = scan.Allocator;
@@ -60,7 +61,7 @@ public sealed class BackendStore : IDisposable
     }
 
     /// <summary>Opens a file outside a data directory, and owns it from then on.</summary>
-    /// <inheritdoc cref="BackendScan(IFile, IEnumerable{string}, BucketVisitor, IndexLookup)"/>
+    /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
     public static BackendStore Open(IFile file, IEnumerable<string> buckets, BucketVisitor visit) => new(file, buckets, visit, index: null);
 
     /// <summary>The last entry that the file includes.</summary>
@@ -291,6 +292,26 @@ public sealed class BackendStore : IDisposable
         {
             Truncate(Math.Max(_current.NeededBytes(sparePages), _current.FileBytes - TruncatedBytesMax));
         }
+    }
+
+    /// <summary>Lets the next commit have any index, since the file goes to a new log.</summary>
+    internal void ForgetIndex() => _current = _current with { Index = 0 };
+
+    /// <summary>Removes all that earlier commits have left in the file. Nobody else may use it.</summary>
+    internal void WipeFreePages()
+    {
+        var (pageBytes, zeros) = (_current.Meta.PageBytes, new byte[256 * 1024]);
+        foreach (var (first, end) in _allocator.ListFreeRuns())
+        {
+            for (var offset = first * pageBytes; offset < end * pageBytes; offset += zeros.Length)
+            {
+                _file.Write(offset, zeros.AsSpan(0, (int)Math.Min(zeros.Length, (end * pageBytes) - offset)));
+            }
+        }
+
+        Truncate(_current.Bytes);
+        _isMetaDurable = false;
+        MakeMetaDurable(); // The other meta page leads to wiped pages.
     }
 
     /// <summary>Runs a function while no commit does.</summary>

@@ -47,6 +47,16 @@ internal sealed class PageAllocator
         }
     }
 
+    /// <summary>Lists the runs of free pages below the last used one.</summary>
+    public IEnumerable<(long First, long End)> ListFreeRuns()
+    {
+        for (var first = FindNext(page: 0, isUsed: false); FindNext(first, isUsed: true) is < long.MaxValue and var end;)
+        {
+            yield return (first, end);
+            first = FindNext(end, isUsed: false);
+        }
+    }
+
     /// <summary>Marks free pages as used.</summary>
     public void Mark(long first, int pages) => Invariant.Holds(TryMark(first, pages));
 

@@ -16,5 +16,23 @@ internal readonly record struct StoredLeaf(long Offset, int Pages, bool HasCheck
 
     public int Bytes => Values[^1].Offset + Values[^1].Bytes;
 
+    /// <summary>Describes a leaf that has pairs. Returns null unless its keys are ascending revisions after a given one.</summary>
+    public static StoredLeaf? TryRead(NodeReader leaf, RevisionId? after)
+    {
+        var values = new StoredValue[leaf.Count];
+        for (var i = 0; i < values.Length; i++)
+        {
+            if (RevisionId.Read(leaf.KeyAt(i), out var isTombstone) is not { } id || after?.IsBefore(id) == false)
+            {
+                return null;
+            }
+
+            values[i] = new StoredValue(id, isTombstone, leaf.ValueOffsetAt(i), leaf.ValueAt(i).Length, leaf.ValueCrcAt(i));
+            after = id;
+        }
+
+        return new StoredLeaf(leaf.Offset, leaf.Pages, leaf.HasChecksum, leaf.Sum, values);
+    }
+
     public BoltPointer PointerIn(int pageBytes) => new((ulong)(Offset / pageBytes), Sum);
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Netcd.Disk;
+using Netcd.Disk.Backend;
 using Netcd.Disk.Objects;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
@@ -35,7 +36,8 @@ public sealed class ArchiveReplay : IDisposable
     private string? _damageAfterEnd;
     private bool _ownsStores = true;
 
-    private ArchiveReplay(ArchiveStore archive, ArchiveSpan span, BaseName name, string near, Action<long> onRead, Action<long>? onBase)
+    private ArchiveReplay(
+        ArchiveStore archive, ArchiveSpan span, BaseName name, ScratchPlace near, Action<long> onRead, Action<long>? onBase)
     {
         var manifest = archive.ReadManifest(name);
         onBase?.Invoke(manifest.Bytes);
@@ -85,7 +87,7 @@ public sealed class ArchiveReplay : IDisposable
     /// <param name="onBase">Gets the size of a base before it is read.</param>
     /// <exception cref="IOException">An object cannot be read or used.</exception>
     public static ArchiveReplay Open(
-        ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, string near, Action<long> onRead, Action<long>? onBase = null)
+        ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, ScratchPlace near, Action<long> onRead, Action<long>? onBase = null)
     {
         ArchiveReplay? replay = null;
         try
@@ -117,7 +119,7 @@ public sealed class ArchiveReplay : IDisposable
 
     /// <summary>Rebuilds the last point in time that can be read. The damage is null if that is the end of the span.</summary>
     /// <exception cref="IOException">No base can be used, or the object store fails.</exception>
-    public static ArchiveReplay OpenUntilDamage(ArchiveStore archive, ArchiveSpan span, string near, out string? damage)
+    public static ArchiveReplay OpenUntilDamage(ArchiveStore archive, ArchiveSpan span, ScratchPlace near, out string? damage)
     {
         var replay = OpenBase(archive, span, new PointInTime(), near, onRead: static _ => { }, onBase: null);
         damage = null;
@@ -144,7 +146,7 @@ public sealed class ArchiveReplay : IDisposable
     /// <summary>Restores each base of a span and every write after it, and compares them with what the cluster has recorded.</summary>
     /// <returns>The number of writes.</returns>
     /// <exception cref="ArchiveException">An object cannot be used, or a result differs.</exception>
-    public static long Verify(ArchiveStore archive, ArchiveSpan span, string near, Action<long> onRead, Action<long>? onBase = null)
+    public static long Verify(ArchiveStore archive, ArchiveSpan span, ScratchPlace near, Action<long> onRead, Action<long>? onBase = null)
     {
         var writes = 0L;
         for (var i = 0; i < span.Bases.Count; i++)
@@ -199,7 +201,7 @@ public sealed class ArchiveReplay : IDisposable
     /// <summary>Returns the v3 data of this point in time. Do not move on while it is read.</summary>
     public V3Data FreezeV3() => V3Store is { CurrentRevision: <= 1, Leases.Count: 0, Auth.IsUsed: false }
         ? V3Data.None with { StorageVersion = StorageVersion }
-        : new V3Data(_replay.FreezeBuckets(), Entries: []) { StorageVersion = StorageVersion };
+        : _replay.FreezeData() with { StorageVersion = StorageVersion };
 
     public void Dispose()
     {
@@ -246,7 +248,7 @@ public sealed class ArchiveReplay : IDisposable
 
     /// <summary>Loads the newest intact base before a point in time.</summary>
     private static ArchiveReplay OpenBase(
-        ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, string near, Action<long> onRead, Action<long>? onBase)
+        ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, ScratchPlace near, Action<long> onRead, Action<long>? onBase)
     {
         foreach (var name in span.Bases.Skip(1).Reverse())
         {

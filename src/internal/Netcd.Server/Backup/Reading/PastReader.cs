@@ -1,3 +1,4 @@
+using Netcd.Disk.Backend;
 using Netcd.Mvcc.Requests;
 using Netcd.Server.Backup.Archive;
 
@@ -8,7 +9,7 @@ namespace Netcd.Server.Backup.Reading;
 /// <param name="choice">The timeline.</param>
 /// <param name="scratch">A path on a disk with space for the v3 data.</param>
 /// <remarks>Every call blocks, and throws an <see cref="IOException"/> whose message is for the user.</remarks>
-public sealed class PastReader(TimelineList timelines, TimelineChoice choice, string scratch)
+public sealed class PastReader(TimelineList timelines, TimelineChoice choice, ScratchPlace scratch)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 

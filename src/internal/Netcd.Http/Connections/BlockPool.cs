@@ -1,28 +1,27 @@
 using System.Buffers;
 using Microsoft.AspNetCore.Connections.Features;
 
-namespace Netcd.Http.Http2;
+namespace Netcd.Http.Connections;
 
-/// <summary>Pools the 4 KiB blocks of HTTP/2's pipes. Thread-safe.</summary>
+/// <summary>Pools the blocks of pipes. Thread-safe.</summary>
 /// <remarks>
 /// Each stream holds a few blocks, so the shared array pool runs empty under load and makes garbage. Kestrel's own pool is
 /// available only through dependency injection.
 /// </remarks>
-internal sealed class BlockPool : MemoryPool<byte>, IMemoryPoolFeature
+/// <param name="blockBytes">The size of each block.</param>
+/// <param name="freeBlocksMax">The garbage collector takes the rest.</param>
+internal sealed class BlockPool(int blockBytes, int freeBlocksMax) : MemoryPool<byte>, IMemoryPoolFeature
 {
-    private const int BlockBytes = 4096;
-    private const int MaxFreeBlocks = 4096; // 16 MiB; the garbage collector takes the rest.
-
     private readonly Lock _lock = new();
     private readonly Stack<Block> _free = new(); // The block that was used last is still in the cache.
 
-    public override int MaxBufferSize => BlockBytes;
+    public override int MaxBufferSize => blockBytes;
 
     public MemoryPool<byte> MemoryPool => this;
 
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, BlockBytes);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, blockBytes);
         lock (_lock)
         {
             if (_free.TryPop(out var block))
@@ -43,7 +42,7 @@ internal sealed class BlockPool : MemoryPool<byte>, IMemoryPoolFeature
     private void Return(Block block)
     {
         using var scope = _lock.EnterScope();
-        if (_free.Count < MaxFreeBlocks)
+        if (_free.Count < freeBlocksMax)
         {
             _free.Push(block);
         }
@@ -51,7 +50,7 @@ internal sealed class BlockPool : MemoryPool<byte>, IMemoryPoolFeature
 
     private sealed class Block(BlockPool pool) : IMemoryOwner<byte>
     {
-        public Memory<byte> Memory { get; } = GC.AllocateUninitializedArray<byte>(BlockBytes);
+        public Memory<byte> Memory { get; } = GC.AllocateUninitializedArray<byte>(pool.MaxBufferSize);
 
         public void Dispose() => pool.Return(this);
     }

@@ -10,6 +10,9 @@ namespace Netcd.Http.Tests.Accepting;
 public sealed class HttpListenersTests
 {
     [Fact]
+    public void This_runtime_takes_larger_blocks() => Assert.True(new SocketBlocks(blockBytes: 64 * 1024).TryUseIn(new()));
+
+    [Fact]
     public async Task Each_socket_uses_its_own_handler_and_stopping_closes_open_connections()
     {
         var sockets = new[] { Listen(), Listen() };

@@ -3,6 +3,7 @@ using Netcd.Server.Cluster;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Watching;
 using Netcd.TestKit.Files;
+using Netcd.TestKit.Logging;
 
 namespace Netcd.Server.Tests.Cluster;
 
@@ -46,6 +47,33 @@ public class SnapshotTransferTests
         await cluster.TickUntilAsync(() => RunningCluster.Read(lagging, "/last") == "x", "the follower to catch up");
 
         Assert.Equal(snapshots, cluster.Network.SnapshotCount);
+    }
+
+    [Theory]
+    [InlineData(true, "a", "b", "c")]
+    [InlineData(false, "a", "b", "c", "d", "e")]
+    public async Task A_snapshot_hurries_only_if_the_cluster_has_no_voter_to_spare(bool hurries, params string[] names)
+    {
+        using var log = new RecordingLog();
+        await using var cluster = RunningCluster.Create(options => options with
+        {
+            LogBytesMax = 10_000,
+            InitialCluster = [.. names.Select(RunningCluster.InitialMemberOf)],
+        });
+        cluster.Loggers = log;
+        foreach (var name in names)
+        {
+            await cluster.RestartAsync(name);
+        }
+
+        await cluster.PublishedAsync();
+        var lagging = await IsolateFollowerAsync(cluster);
+        await cluster.PutAsync(cluster.FindLeader()!, "/k", new string('x', 20_000));
+        await cluster.PutAsync(cluster.FindLeader()!, "/last", "x");
+        cluster.Network.Reconnect(lagging.Id);
+        await cluster.TickUntilAsync(() => RunningCluster.Read(lagging, "/last") == "x", "the follower to catch up");
+
+        Assert.Equal((1, hurries), (cluster.Network.SnapshotCount, log.Has("no voter to spare")));
     }
 
     /// <summary>The writes take a fifth of the limit, and an eighth of it stays in any case.</summary>

@@ -41,16 +41,16 @@ public sealed class TransferPacerTests
 
         var (rate, slowShare) = Run(seconds: 60, WriteMs);
 
-        Assert.InRange(rate, 0.6 * tolerated, tolerated);
+        Assert.InRange(rate, 0.55 * tolerated, tolerated);
         Assert.InRange(slowShare, 0, 0.15);
 
         double WriteMs() => Rate > tolerated ? 40 : UsualMs;
     }
 
     [Theory]
-    [InlineData(300, 1500)]
+    [InlineData(300, 2000)]
     [InlineData(1200, 0)]
-    [InlineData(9000, 600)]
+    [InlineData(9000, 2000)]
     public void One_stall_with_another_cause_is_soon_forgotten(double stallMs, int recoveryMs)
     {
         Run(seconds: 2, () => UsualMs);

@@ -66,7 +66,7 @@ public sealed class ArrivingBackendTests
             var key = Encoding.ASCII.GetBytes($"key-{random.Below(writes):d16}");
             MvccRequest request = random.OneIn(9)
                 ? new DeleteRangeRequest(KeyRange.Of(key), WithPrevious: false)
-                : new PutRequest(key, new byte[random.Below(valueBytesMax + 1)]);
+                : new PutRequest { Key = key, Value = new byte[random.Below(valueBytesMax + 1)] };
             state.V3Store.Apply(request, hasWaiter: false);
         }
 

@@ -19,7 +19,6 @@ internal sealed class AgentWorld : IDisposable
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
 
     private readonly TemporaryDirectory _directory = new();
-    private readonly int _foreignPosts = MemberLoop.OfTest.ForeignPosts;
 
     public AgentWorld(ulong seed = 1)
     {
@@ -94,7 +93,7 @@ internal sealed class AgentWorld : IDisposable
 
     public async Task UntilAsync(string what, Func<bool> condition, double seconds = 120)
     {
-        var end = Clock.GetUtcNow() + TimeSpan.FromSeconds(seconds);
+        var (end, foreignPosts) = (Clock.GetUtcNow() + TimeSpan.FromSeconds(seconds), MemberLoop.OfTest.ForeignPosts);
         await MemberLoop.OfTest.WhenIdleAsync();
         while (!condition())
         {
@@ -108,7 +107,7 @@ internal sealed class AgentWorld : IDisposable
             OnStep?.Invoke();
         }
 
-        Assert.True(MemberLoop.OfTest.ForeignPosts == _foreignPosts, "The agent has used the thread pool, which virtual time outruns.");
+        Assert.True(MemberLoop.OfTest.ForeignPosts == foreignPosts, "The agent has used the thread pool, which virtual time outruns.");
     }
 
     /// <summary>Reads the spans of each timeline, oldest first.</summary>

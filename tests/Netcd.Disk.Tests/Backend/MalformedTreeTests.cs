@@ -71,10 +71,10 @@ public sealed class MalformedTreeTests
         var reader = Open(output.WrittenSpan.ToArray());
         var file = output.WrittenSpan[..(int)reader.EndOffset].ToArray();
         file[reader.FindBucket("key")!.Value.Offset + 8] = 0xff;
-        using var incoming = new IncomingBackend(new MemoryFileSystem(), "/db");
+        using var incoming = new IncomingBackend(new MemoryFileSystem(), "/db", static (stored, header) => header.Write(stored));
         incoming.Data.Write(file);
 
-        Assert.Throws<DataDirectoryException>(() => incoming.Finish(buckets: [], static (_, _, _) => { }));
+        Assert.Throws<DataDirectoryException>(() => incoming.Finish(buckets: [], static (_, _, _) => { }, static (_, _, _) => { }));
     }
 
     private static int ElementAt(int page, int index) => page + BoltLayout.PageHeaderBytes + (index * BoltLayout.ElementBytes);

@@ -72,15 +72,16 @@ internal sealed class SnapshotReceiver(
         var file = directory.ReceiveSnapshot();
         var backend = directory.ReceiveBackend(MvccLoader.WriteHeader);
         Message? message = null;
+        var bytes = 0L;
         var progress = _progress = new SnapshotProgress(time.GetTimestamp());
         Interlocked.Increment(ref _receivingCount);
         try
         {
-            var bytes = await CopyAsync(buffer => data.ReadAsync(buffer, cancellationToken), file.Data, CountData);
+            bytes = await CopyAsync(buffer => data.ReadAsync(buffer, cancellationToken), file.Data, CountData);
             message = readMessage();
             var metadata = message.Snapshot ?? throw new IOException("the message has no snapshot");
             MemberLog.ReceivesSnapshot(logger, metadata.Id.Index, message.From);
-            var backendBytes = backend is null ? 0 : await CopyAsync(readBackend, backend.Data, count => CountBackend(bytes, count));
+            var backendBytes = backend is null ? 0 : await CopyAsync(readBackend, backend.Data, CountBackend);
             _progress = progress with { IsLoading = true };
             await threads.SwitchFor(new LongWork(estimateNs: backendBytes), CancellationToken.None);
             return new ReceivedSnapshot(message, file, backend, Load(file, backend, metadata, bytes, backendBytes));
@@ -89,6 +90,11 @@ internal sealed class SnapshotReceiver(
         {
             file.Dispose();
             backend?.Dispose();
+            if (failure is OutOfMemoryException)
+            {
+                throw new IOException(memory.DescribeShortage(bytes, Math.Max(progress.Bytes, progress.ExpectedBytes) - bytes));
+            }
+
             if (failure is DiskFailedException { Error: DiskError.Full } && directory.Repairs.ListAside() is [_, ..] aside)
             {
                 // The sender verifies all that it reads. So once the rest has arrived, the damaged files are not the only copy.
@@ -115,10 +121,10 @@ internal sealed class SnapshotReceiver(
             Interlocked.Decrement(ref _receivingCount);
         }
 
-        void CountData(long bytes) => _progress = progress = progress with { Bytes = bytes };
+        void CountData(long count) => _progress = progress = progress with { Bytes = count };
 
-        void CountBackend(long dataBytes, long bytes) =>
-            _progress = progress = progress with { Bytes = dataBytes + bytes, ExpectedBytes = dataBytes + backend.ExpectedBytes ?? 0 };
+        void CountBackend(long count) =>
+            _progress = progress = progress with { Bytes = bytes + count, ExpectedBytes = (bytes + backend.ExpectedBytes) ?? 0 };
     }
 
     private static async Task<long> CopyAsync(Func<Memory<byte>, ValueTask<int>> readAsync, IBufferWriter<byte> to, Action<long> onCopied)
@@ -171,10 +177,6 @@ internal sealed class SnapshotReceiver(
             }
 
             return state;
-        }
-        catch (OutOfMemoryException)
-        {
-            throw new IOException(memory.DescribeShortage(bytes, backendBytes));
         }
         catch (Exception malformed) when (malformed is V2StoreFormatException or MemberStartException)
         {

@@ -248,29 +248,37 @@ public sealed class ContinuousBackupTests : IDisposable
         Assert.Contains("differ from those", Refusal(() => run.Verify()), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_wrong_key_is_told_from_damage_and_from_forgery()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_wrong_key_is_told_from_damage_and_from_forgery(int version)
     {
+        var envelope = (Envelope)version;
         var (seal, plain) = (new ObjectSeal(RandomNumberGenerator.GetBytes(32)), new ObjectSeal());
-        var stored = seal.Seal("name", "content"u8).ToArray();
+        var stored = seal.Seal("name", "content"u8, envelope).ToArray();
         byte[] forged = [.. stored[..44], (byte)~stored[44], .. stored[45..^32]];
 
-        Assert.Equal("content"u8.ToArray(), seal.Open("name", [.. stored]));
+        Assert.Equal("content"u8.ToArray(), seal.Open("name", stored, trustsTag: false));
+        Assert.Equal("content"u8.ToArray(), seal.Open("name", [.. stored[..^1], (byte)~stored[^1]], trustsTag: true));
         Assert.Equal(-1, stored.AsSpan().IndexOf("content"u8));
         for (var at = 0; at < stored.Length; at++)
         {
-            Expect("is damaged", seal, "name", [.. stored[..at], (byte)~stored[at], .. stored[(at + 1)..]]);
+            byte[] flipped = [.. stored[..at], (byte)~stored[at], .. stored[(at + 1)..]];
+            Expect("is damaged", seal, "name", flipped, alsoByTag: at < stored.Length - 32);
             Expect("is damaged", seal, "name", stored[..at]);
         }
 
         Expect("is damaged", seal, "other name", stored);
         Expect("another key", new ObjectSeal(new byte[32]), "name", stored);
         Expect("give --backup-key-file", plain, "name", stored);
-        Expect("is not encrypted", seal, "name", plain.Seal("name", "content"u8).ToArray());
+        Expect("is not encrypted", seal, "name", plain.Seal("name", "content"u8, envelope).ToArray());
         Expect("without the key", seal, "name", [.. forged, .. SHA256.HashData([.. "name"u8, .. forged])]);
 
-        static void Expect(string message, ObjectSeal seal, string name, byte[] stored) =>
-            Assert.Contains(message, Refusal(() => seal.Open(name, stored)), StringComparison.Ordinal);
+        static void Expect(string message, ObjectSeal seal, string name, byte[] stored, bool alsoByTag = true)
+        {
+            Assert.Contains(message, Refusal(() => seal.Open(name, stored, trustsTag: false)), StringComparison.Ordinal);
+            Assert.Contains(message, Refusal(() => seal.Open(name, stored, trustsTag: alsoByTag)), StringComparison.Ordinal);
+        }
     }
 
     private static string Refusal(Func<object> read) => Assert.Throws<ArchiveException>(read).Message;

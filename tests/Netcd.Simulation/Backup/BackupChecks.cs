@@ -1,8 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Netcd.Mvcc;
+using Netcd.Mvcc.Records;
 using Netcd.Mvcc.Requests;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Indexing;
+using Netcd.Server.Backup.Reading;
 using Netcd.Simulation.Checks;
 using Netcd.Store.V2;
 
@@ -50,6 +53,25 @@ internal sealed class BackupChecks(BackupSimulation run, SimulationRandom random
 
     [DoesNotReturn]
     private static void Fail(Rule rule, string what) => throw new SimulationFailedException(rule, what);
+
+    private static void CheckIndex(
+        ArchiveStore store, ArchiveSpan span, PointInTime moment, ArchivePoint point, IEnumerable<KeyRecord> keys)
+    {
+        try
+        {
+            if (new IndexLookup(store).TryFind(span, moment, static _ => { }) is { } found && (found.Point != point
+                || !Encode(found.Read(new KeyRange(new byte[1], new byte[1]), seek: null, KeyFilter.All)).SequenceEqual(Encode(keys))))
+            {
+                Fail(Rule.WritesRestoreFromOneTimeline, $"the index finds {found.Point} for {moment}, or other keys than at {point}");
+            }
+        }
+        catch (ArchiveException)
+        {
+            // A reader would replay.
+        }
+
+        static IEnumerable<string> Encode(IEnumerable<KeyRecord> keys) => keys.Select(static key => Convert.ToHexString(key.ReadStored()));
+    }
 
     /// <summary>Returns the keys of all spans. Only an emptied store may have one that is incomplete.</summary>
     private HashSet<string> Verify(ArchiveStore store, IReadOnlyList<ArchiveSpan> history)
@@ -174,6 +196,7 @@ internal sealed class BackupChecks(BackupSimulation run, SimulationRandom random
     {
         using var replay = ArchiveReplay.Open(store, span, moment, run.Scratch, static _ => { });
         var v3 = (V3Result.Found)replay.V3Store.Range(new RangeRequest(new KeyRange(new byte[1], new byte[1])));
+        CheckIndex(store, span, moment, replay.Point, v3.Keys);
         return
         [
             .. v3.Keys.Select(static record => Encoding.UTF8.GetString(record.Key)),

@@ -147,6 +147,7 @@ internal sealed class BackupSimulation : IDisposable
         {
             KeyFile = CreateKey(),
             SegmentsPerBase = Random.Percent(50) ? 10_000 : 4 + Random.Below(10),
+            SegmentsPerDigest = 3,
             Retention = Random.Percent(25) ? TimeSpan.FromSeconds(30) : TimeSpan.FromDays(7),
             IntegrityInterval = Mistake == BackupMistake.SkipChecks ? TimeSpan.FromDays(1) : TimeSpan.FromSeconds(5),
             Keep = LosesObjects ? new KeepRule(Daily: 1, Weekly: 0, Monthly: 0) : default,

@@ -8,6 +8,7 @@ using Netcd.Ctl.Tools.Archive;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Records;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Indexing;
 using Netcd.Server.Backup.Reading;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Tree;
@@ -15,7 +16,7 @@ using KeyRange = Netcd.Mvcc.Requests.KeyRange;
 
 namespace Netcd.Ctl.Tools.Past;
 
-/// <summary>A continuous backup. Each point in time takes a replay from the base before it, and a period begins at a base.</summary>
+/// <summary>A continuous backup. A point in time is looked up or replayed from the base before it, and a period begins at a base.</summary>
 /// <param name="call">The invocation.</param>
 /// <param name="session">The backup.</param>
 /// <param name="asksCluster">Whether the command has a cluster, whose timeline is then meant.</param>
@@ -57,14 +58,17 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
         : Coverage.KeptAs is not null ? Coverage.TimelineId == own
         : session.AllTimelines.Any(timeline => timeline.Key == own); // Any other of them was chosen with --history.
 
+    /// <summary>An undo names its cluster. It needs the leases and the later changes, so its replay must fail before it writes.</summary>
     public override Task MoveToAsync(PointInTime pointInTime, ClusterPosition? cluster)
     {
-        Open(Reader.FindSpan(pointInTime, cluster is null ? null : cluster with { TimelineId = _ownTimeline }), pointInTime);
+        Open(() => cluster is null
+            ? Reader.Find(pointInTime, cluster)
+            : Reader.Open(pointInTime, cluster with { TimelineId = _ownTimeline }));
         return Task.CompletedTask;
     }
 
     /// <summary>A replay that has passed the point still has it, unless the cluster has compacted it.</summary>
-    public override async Task MoveToAsync(PastPoint point)
+    public override Task MoveToAsync(PastPoint point)
     {
         var pointInTime = new PointInTime { Revision = point.Revision };
         for (var movesOn = IsInNextPeriod(point); movesOn;)
@@ -74,10 +78,10 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
 
         if (_state?.Replay.V3Store is not { } store || point.Revision < store.CompactedRevision || point.Revision > store.CurrentRevision)
         {
-            await MoveToAsync(pointInTime, cluster: null);
+            Open(() => Reader.Open(pointInTime, cluster: null));
         }
 
-        Point = point;
+        return base.MoveToAsync(point);
     }
 
     public override Task<IEnumerable<KeyValue>> ReadAsync(KeySelection keys) => Task.FromResult(Read(keys));
@@ -96,7 +100,7 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
         .. Coverage.HasV2 && State.FindV2(V2KeyOf(range)) is { } node && (!node.Path.Equals(KeySpaces.Client) || node.Children.Any())
             ? [EtcdApi.V2]
             : (EtcdApi[])[],
-        .. Count(range) > 0 ? [EtcdApi.V3] : (EtcdApi[])[],
+        .. State.HasKeys(RangeOf(range), Point.Revision) ? [EtcdApi.V3] : (EtcdApi[])[],
     ];
 
     /// <summary>The replay goes on, and passes each change. Only a gap in the backup takes a second base, and all values.</summary>
@@ -108,6 +112,14 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
             var old = Read(keys).ToList();
             Open(span, later);
             return Task.FromResult(KeyDifference.Between(old, Read(keys)));
+        }
+
+        if (State.TryCompare([.. RangesOf(keys)], SeekOf(keys), FilterOf(keys), later) is var (replaced, written))
+        {
+            NoteCoverage(EtcdApi.V3);
+            Point = PastPoint.Of(State.Point);
+            return Task.FromResult(
+                KeyDifference.Between(replaced.Select(one => PairOf(one, keys)), written.Select(one => PairOf(one, keys))));
         }
 
         var changed = new Dictionary<ByteString, KeyDifference>();
@@ -201,6 +213,14 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
 
     private static KeyRange RangeOf(V3KeyRange range) => new(range.Key.Memory, range.End.Memory);
 
+    private static IEnumerable<KeyRange> RangesOf(KeySelection keys) =>
+        (keys.Names?.Select(static name => V3KeyRange.Of(name)) ?? [keys.Range]).Select(RangeOf);
+
+    private static Func<byte[], ReadOnlyMemory<byte>> SeekOf(KeySelection keys) => last => keys.After(ByteString.CopyFrom(last)).Memory;
+
+    private static KeyFilter FilterOf(KeySelection keys) =>
+        new() { Contains = keys.Contains, NeedsValue = header => keys.WithoutValue(header) is null };
+
     /// <summary>The range of all keys starts at a zero byte.</summary>
     private static byte[] V2KeyOf(V3KeyRange range) => range.Key.Span is [0] ? [] : range.Key.ToByteArray();
 
@@ -249,8 +269,8 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
         NoteCoverage(EtcdApi.V3);
         var (state, revision) = (State, Point.Revision);
         return
-            from range in keys.Names?.Select(static name => V3KeyRange.Of(name)) ?? [keys.Range]
-            from record in state.ReadKeys(RangeOf(range), revision, last => keys.After(ByteString.CopyFrom(last)).Memory)
+            from range in RangesOf(keys)
+            from record in state.ReadKeys(range, revision, SeekOf(keys), FilterOf(keys))
             where keys.Contains(record.Key)
             select PairOf(record, keys);
     }
@@ -280,11 +300,13 @@ internal sealed class BackupSource(Invocation call, ArchiveSession session, bool
         }
     }
 
-    private void Open(ArchiveSpan span, PointInTime pointInTime)
+    private void Open(ArchiveSpan span, PointInTime pointInTime) => Open(() => Reader.Replay(span, pointInTime));
+
+    private void Open(Func<PastState> open)
     {
         _state?.Dispose();
         _state = null; // Two would take twice the disk.
-        _state = Reader.Replay(span, pointInTime);
+        _state = open();
         Point = PastPoint.Of(_state.Point);
     }
 }

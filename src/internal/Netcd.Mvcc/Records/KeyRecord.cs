@@ -76,6 +76,14 @@ public readonly struct KeyRecord
 
     private ref long ValueWord => ref _words[_start + Words - 1];
 
+    /// <summary>Makes a record that is in no store. It has its whole value inline.</summary>
+    public static KeyRecord Of(Revision revision, in KeyValueFields fields)
+    {
+        var record = new KeyRecord(new long[WordsFor(fields.StoredBytes, isExternal: false)], start: 0, values: null!); // None is read.
+        record.Write(previous: 0, revision, isTombstone: false, fields, fields.StoredBytes, isExternal: false);
+        return record;
+    }
+
     /// <summary>Copies the encoded <c>mvccpb.KeyValue</c>.</summary>
     /// <param name="stored">The destination, of <see cref="StoredBytes"/>.</param>
     /// <param name="mayBlock">Whether to wait for the disk.</param>

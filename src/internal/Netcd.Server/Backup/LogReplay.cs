@@ -68,8 +68,7 @@ public sealed class LogReplay : IDisposable
 
     private static AppliedState RunWithoutV3(RecoveredState content, long nowNs)
     {
-        using var replay = new LogReplay(
-            AppliedState.Load(SnapshotData.Open(content), readBackend: null), file: null, scratchPath: null, leaseTtlSecondsMin: 0);
+        using var replay = OpenWithoutV3(SnapshotData.Open(content));
         foreach (var entry in content.Entries)
         {
             replay.Apply(entry, ApplyRules.None, nowNs);
@@ -77,6 +76,10 @@ public sealed class LogReplay : IDisposable
 
         return replay.State;
     }
+
+    /// <summary>Starts from a v2 store, and skips all v3 entries.</summary>
+    internal static LogReplay OpenWithoutV3(IEnumerable<ReadOnlyMemory<byte>>? v2Data) =>
+        new(AppliedState.Load(v2Data, readBackend: null), file: null, scratchPath: null, leaseTtlSecondsMin: 0);
 
     /// <summary>Starts from a state of both stores.</summary>
     /// <param name="near">A path that need not exist. The scratch file lies in the nearest directory that does.</param>

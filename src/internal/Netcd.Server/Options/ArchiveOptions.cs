@@ -51,4 +51,7 @@ public sealed record ArchiveOptions(string Url)
 
     /// <summary>The number of segments after which a new base is due. It bounds the requests of a restore, and of a new writer.</summary>
     internal long SegmentsPerBase { get; init; } = 10_000;
+
+    /// <summary>The number of segments after which a digest is due. A reader of one key downloads those that have none.</summary>
+    internal int SegmentsPerDigest { get; init; } = 32;
 }

@@ -1,6 +1,7 @@
 using Netcd.Disk.Objects;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Archiving;
+using Netcd.Server.Backup.Indexing;
 using Netcd.Server.Backup.Keeping;
 
 namespace Netcd.Server.Tests.Backup.Agent;
@@ -126,6 +127,30 @@ public sealed class LostObjectTests : IDisposable
 
         Assert.Equal((0, null), (agent.Status.Archive.Losses, agent.Status.Archive.Damage));
         Assert.Empty(ReadIntegrity().Losses);
+        await agent.StopAsync(kills: false);
+    }
+
+    [Fact]
+    public async Task An_index_and_digests_expire_with_their_base_and_their_loss_is_no_alarm()
+    {
+        _world.Options = _world.Options with
+        {
+            Archive = _world.Options.Archive with { SegmentsPerBase = 5, SegmentsPerDigest = 2, Retention = TimeSpan.FromSeconds(400) },
+        };
+        var agent = await StartAndWriteAsync(revisions: 3);
+        var first = _world.Read(static archive => archive.ListBases()[0]);
+        var digest = _world.Read(archive => DigestName.List(archive, first).First());
+        Assert.True(_world.Objects.Remove(digest.RootName));
+        Assert.True(_world.Objects.Remove(first.PartName(IndexNumbers.Root)));
+        await _world.PassAsync(CheckSeconds);
+
+        Assert.Equal((0, null), (agent.Status.Archive.Losses, agent.Status.Archive.Damage));
+        Assert.Empty(ReadIntegrity().Losses);
+        _world.AssertExact();
+
+        await WriteAsync(agent, revisions: 8);
+        var second = _world.Read(static archive => archive.ListBases().First(name => DigestName.List(archive, name).Any()));
+        await _world.UntilAsync("the base has expired", () => Names(second.PartFolder) is [], seconds: 2000);
         await agent.StopAsync(kills: false);
     }
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using Netcd.Disk;
 using Netcd.Disk.Objects;
 using Netcd.Mvcc;
@@ -6,6 +7,7 @@ using Netcd.Mvcc.Auth;
 using Netcd.Mvcc.Commands;
 using Netcd.Raft.Log;
 using Netcd.Server.Backup.Archiving;
+using Netcd.Server.Backup.Indexing;
 using Netcd.Server.Cluster;
 using Netcd.Store.V2;
 using Netcd.Wire;
@@ -15,37 +17,28 @@ namespace Netcd.Server.Backup.Archive;
 /// <summary>Rebuilds the stores of a cluster from a base and the segments after it, one write at a time.</summary>
 public sealed class ArchiveReplay : IDisposable
 {
-    private const long NanosecondsPerMs = 1_000_000;
-
     private readonly ArchiveStore _archive;
     private readonly ArchiveSpan _span;
     private readonly BaseName _base;
     private readonly LogReplay _replay;
     private readonly Action<long> _onRead;
-    private readonly SegmentPath _segments;
-    private readonly RollbackTimes _rollbacks;
-    private readonly EntryMark _baseMark;
+    private readonly SegmentDownloads _downloads;
+    private readonly LogCursor _log;
     private readonly long _leaseTtlSecondsMin;
-    private Stack<LogSegmentName> _path = [];
-    private ChainHead _head;
-    private LogSegment? _segment;
-    private ObjectReadAhead? _ahead;
-    private int _position;
+    private readonly bool _isVerifying;
     private Entry? _last;
-    private string? _damageAfterEnd;
     private bool _ownsStores = true;
 
-    private ArchiveReplay(ArchiveStore archive, ArchiveSpan span, BaseName name, string near, Action<long> onRead, Action<long>? onBase)
+    private ArchiveReplay(
+        ArchiveStore archive, ArchiveSpan span, (BaseName, BaseManifest) start, string near, Action<long> onRead, Action<long>? onBase,
+        bool isVerifying)
     {
-        var manifest = archive.ReadManifest(name);
+        var (name, manifest) = start;
         onBase?.Invoke(manifest.Bytes);
-        (_archive, _span, _base, _onRead) = (archive, span, name, onRead);
-        _segments = new SegmentPath(archive, span.Chain);
-        _rollbacks = new RollbackTimes(archive, span.Chain);
-        _baseMark = manifest.Point.Mark;
+        (_archive, _span, _base, _onRead, _isVerifying) = (archive, span, name, onRead, isVerifying);
+        _downloads = new SegmentDownloads(archive, onRead);
+        _log = new LogCursor(archive, span, name, manifest, new SegmentPath(archive, span.Chain), _downloads);
         _leaseTtlSecondsMin = manifest.LeaseTtlSecondsMin;
-        _head = manifest.Head;
-        Point = span.Clocks.Correct(manifest.Point);
         _replay = LogReplay.Open(near, ReadParts(0, manifest.V2Parts), WriteBackend, manifest.LeaseTtlSecondsMin);
         _replay.State.Cluster.LearnersMax = int.MaxValue; // A change that the cluster has rejected is not archived.
 
@@ -59,7 +52,7 @@ public sealed class ArchiveReplay : IDisposable
     }
 
     /// <summary>The point in time that the stores have.</summary>
-    public ArchivePoint Point { get => field with { Revision = V3Store.CurrentRevision, V2Index = V2Store.CurrentIndex }; private set; }
+    public ArchivePoint Point => _log.Point with { Revision = V3Store.CurrentRevision, V2Index = V2Store.CurrentIndex };
 
     public V2Store V2Store => _replay.V2Store;
 
@@ -73,8 +66,6 @@ public sealed class ArchiveReplay : IDisposable
 
     /// <summary>What a cluster inherits that is restored from this point.</summary>
     public ParentTimeline AsParent => new(_span.Chain.TimelineId, Point.Id);
-
-    private bool IsVerifying { get; init; }
 
     /// <summary>Rebuilds a point in time.</summary>
     /// <param name="archive">The archive.</param>
@@ -110,7 +101,7 @@ public sealed class ArchiveReplay : IDisposable
 
             // A caller that moves on must not mistake the end of an earlier chain for that of the span.
             var substitute = Open(archive, other, pointInTime, near, onRead, onBase);
-            substitute._damageAfterEnd ??= other.Chain == span.Chain ? null : failure.Message;
+            substitute._log.DamageAfterEnd ??= other.Chain == span.Chain ? null : failure.Message;
             return substitute;
         }
     }
@@ -142,6 +133,7 @@ public sealed class ArchiveReplay : IDisposable
     }
 
     /// <summary>Restores each base of a span and every write after it, and compares them with what the cluster has recorded.</summary>
+    /// <remarks>That includes the index of each base, and the digests of its log.</remarks>
     /// <returns>The number of writes.</returns>
     /// <exception cref="ArchiveException">An object cannot be used, or a result differs.</exception>
     public static long Verify(ArchiveStore archive, ArchiveSpan span, string near, Action<long> onRead, Action<long>? onBase = null)
@@ -149,8 +141,12 @@ public sealed class ArchiveReplay : IDisposable
         var writes = 0L;
         for (var i = 0; i < span.Bases.Count; i++)
         {
-            using var replay = new ArchiveReplay(archive, span, span.Bases[i], near, onRead, onBase) { IsVerifying = true };
+            var start = (span.Bases[i], archive.ReadManifest(span.Bases[i]));
+            using var replay = new ArchiveReplay(archive, span, start, near, onRead, onBase, isVerifying: true);
             replay.RequireStateOf(span.Bases[i]);
+            var index = new IndexCheck(archive, span, span.Bases[i]);
+            index.CompareKeys(replay.V3Store);
+            replay._downloads.OnSegment = index.Add;
             var next = i + 1 < span.Bases.Count ? span.Bases[i + 1] : (BaseName?)null;
             var end = next is { } name ? archive.ReadManifest(name).Point.Id.Index : ulong.MaxValue;
             while (replay.Point.Id.Index < end && replay.MoveNext(new PointInTime()))
@@ -162,6 +158,9 @@ public sealed class ArchiveReplay : IDisposable
             {
                 replay.RequireStateOf(reached);
             }
+
+            index.CompareDigests();
+            index.CompareKeys(replay.V3Store);
         }
 
         return writes;
@@ -173,24 +172,17 @@ public sealed class ArchiveReplay : IDisposable
     /// <exception cref="ArchiveException">The next write may have been made before or after that time. The replay has ended.</exception>
     public bool MoveNext(PointInTime until)
     {
-        if (V3Store.CurrentRevision >= until.Revision || V2Store.CurrentIndex >= until.V2Index || FindNext(until) is not { } stored)
+        if (V3Store.CurrentRevision >= until.Revision || V2Store.CurrentIndex >= until.V2Index || FindNext(until) is not { } next
+            || !_log.TryPass(next, until))
         {
             return false;
         }
 
-        var next = _span.Clocks.Correct(stored);
-        if (next.Point.Time > until.Time)
+        _replay.Apply(next.Entry, next.DefaultRules, next.AppliedNs);
+        _last = next.Entry;
+        if (_isVerifying)
         {
-            RequireLater(next, until);
-            return false;
-        }
-
-        _replay.Apply(next.Entry, next.DefaultRules, stored.Point.TimeMs * NanosecondsPerMs);
-        (Point, _last) = (next.Point, next.Entry);
-        _position++;
-        if (IsVerifying)
-        {
-            Compare(next.Point, _segment!); // The entry is from it.
+            Compare(_log.Point);
         }
 
         return true;
@@ -203,7 +195,7 @@ public sealed class ArchiveReplay : IDisposable
 
     public void Dispose()
     {
-        _ahead?.Dispose();
+        _downloads.Dispose();
         if (_ownsStores)
         {
             _replay.Dispose();
@@ -248,58 +240,19 @@ public sealed class ArchiveReplay : IDisposable
     private static ArchiveReplay OpenBase(
         ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, string near, Action<long> onRead, Action<long>? onBase)
     {
-        foreach (var name in span.Bases.Skip(1).Reverse())
+        foreach (var start in span.ListStarts(archive, pointInTime))
         {
             try
             {
-                if (pointInTime.Follows(span.Clocks.Correct(archive.ReadManifest(name).Point)))
-                {
-                    return new ArchiveReplay(archive, span, name, near, onRead, onBase);
-                }
+                return new ArchiveReplay(archive, span, start, near, onRead, onBase, isVerifying: false);
             }
-            catch (ArchiveException)
+            catch (ArchiveException) when (start.Name != span.Bases[0])
             {
                 // The segments after an earlier base lead to the same state.
             }
         }
 
-        return new ArchiveReplay(archive, span, span.Bases[0], near, onRead, onBase);
-    }
-
-    private void RequireLater(ArchivedEntry next, PointInTime until)
-    {
-        var known = Point with { TimeMs = Math.Max(Point.TimeMs, next.EarliestMs) };
-        if (until.Time > known.Time && !until.MayBeEarly)
-        {
-            var cause = _span.Clocks.Doubts(next.Entry.Index)
-                ? "were timed by a clock that may be wrong"
-                : "were uploaded by a member that applied them late, as after a restart";
-            var end = SkipLateWrites(next.Point);
-            throw new ArchiveException(
-                $"The backup cannot tell which writes came before {until}: those between {known.TimeText} and {end.TimeText} "
-                    + $"{cause}. Give one of these two times, or --revision or --v2-index; \"netcdctl archive changes\" lists the writes.");
-        }
-    }
-
-    /// <summary>Returns the last of the writes that have arrived late together. The replay cannot continue afterwards.</summary>
-    /// <remarks>They arrive in parts. At the time of an earlier part, the cluster may have had the later parts for long.</remarks>
-    private ArchivePoint SkipLateWrites(ArchivePoint first)
-    {
-        var end = first;
-        try
-        {
-            for (; FindNext() is { } stored && _span.Clocks.Correct(stored) is var late
-                && late.EarliestMs < end.TimeMs - ClockRun.ToleranceMs; _position++)
-            {
-                end = late.Point;
-            }
-        }
-        catch (ArchiveException)
-        {
-            // No later point can be restored.
-        }
-
-        return end;
+        throw new UnreachableException("The first base is always tried.");
     }
 
     /// <summary>The point in time before a damaged segment does not need it.</summary>
@@ -307,7 +260,7 @@ public sealed class ArchiveReplay : IDisposable
     {
         try
         {
-            return FindNext();
+            return _log.FindNext();
         }
         catch (ArchiveException damage)
         {
@@ -317,76 +270,13 @@ public sealed class ArchiveReplay : IDisposable
         }
     }
 
-    private ArchivedEntry? FindNext()
-    {
-        while (true)
-        {
-            for (; _position < _segment?.Entries.Count; _position++)
-            {
-                var next = _segment.Entries[_position];
-                if (next.Entry.Index > Math.Max(_base.Index, Point.Id.Index))
-                {
-                    return next;
-                }
-
-                if (next.Entry.Index == _baseMark.Index && next.Point.Mark != _baseMark)
-                {
-                    throw new ArchiveException($"The backup's object {_base.ManifestName} has another cluster's writes.");
-                }
-            }
-
-            if (_head.Last.Id.Index >= _span.Last.Id.Index || Point.Id.Index >= _span.Last.Id.Index)
-            {
-                return _damageAfterEnd is null ? null : throw new ArchiveException(_damageAfterEnd);
-            }
-
-            ReadNextSegment();
-        }
-    }
-
-    private void ReadNextSegment()
-    {
-        if (_path.Count == 0)
-        {
-            _path = _segments.Find(_head.Last.Id.Index, FindNextStop());
-            _ahead?.Dispose();
-            _ahead = new ObjectReadAhead(_archive, _path.Select(_segments.ObjectOf));
-        }
-
-        if (!_path.TryPeek(out var name) || name.First > _head.NextIndex)
-        {
-            throw Missing();
-        }
-
-        var segment = ArchiveStore.DecodeSegment(name, _ahead!.Read(_segments.ObjectOf(name).Name)); // Each path has one.
-        if (segment.Head.NextIndex <= _head.NextIndex)
-        {
-            throw Missing(); // A name of version 1 does not say where its segment ends.
-        }
-
-        if (!segment.Continues(_head.Last.Mark))
-        {
-            throw new ArchiveException($"The backup's object {name} does not follow {_head.Last}.");
-        }
-
-        _onRead(segment.Entries.Sum(static entry => entry.Bytes));
-        _path.Pop();
-        _segment = name.IsVersion1 ? _rollbacks.Correct(segment) : segment;
-        _position = 0;
-        _head = segment.Head;
-
-        ArchiveException Missing() => new($"The backup's segment with index {_head.NextIndex} of chain {_span.Chain} is missing.");
-    }
-
-    /// <summary>Returns the head of the next base, or the span's end. So a replay lists only the segments between two bases.</summary>
-    private ChainHead FindNextStop() => _span.Bases.Where(name => name.Index > Math.Max(_base.Index, _head.Last.Id.Index))
-        .Select(name => _archive.FindUsable([name], onFault: static _ => { })?.Manifest.Head)
-        .FirstOrDefault(head => head?.NextIndex > _head.NextIndex) ?? _span.End;
-
     private IEnumerable<ReadOnlyMemory<byte>> ReadParts(int first, int end)
     {
         var names = Enumerable.Range(first, end - first).Select(_base.PartName).ToList();
-        using var ahead = new ObjectReadAhead(_archive, names.Select(static name => new ListedObject(name, BaseManifest.PartBytes)));
+        using var ahead = new ObjectReadAhead(_archive, names.Select(static name => new ListedObject(name, BaseManifest.PartBytes)))
+        {
+            TrustsTags = !_isVerifying,
+        };
         foreach (var part in names.Select(ahead.Read))
         {
             _onRead(part.Length);
@@ -394,14 +284,14 @@ public sealed class ArchiveReplay : IDisposable
         }
     }
 
-    private void Compare(ArchivePoint recorded, LogSegment segment)
+    private void Compare(ArchivePoint recorded)
     {
         if ((recorded.Revision != 0 && recorded.Revision != Point.Revision) || (recorded.V2Index != 0 && recorded.V2Index != Point.V2Index))
         {
             throw new ArchiveException($"The restore arrives at {Point}, and the cluster has recorded {recorded}.");
         }
 
-        if (_position == segment.Entries.Count && segment.ChangeHash != 0
+        if (_log.EndedSegment is { ChangeHash: not 0 } segment
             && StateHashes.OfChanges(V3Store, segment.Previous, recorded) is not 0 and var hash && hash != segment.ChangeHash)
         {
             throw new ArchiveException($"The restored changes up to {recorded} differ from those that the cluster has recorded.");

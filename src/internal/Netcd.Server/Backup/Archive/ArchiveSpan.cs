@@ -29,6 +29,9 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
     /// <summary>Where its segments end.</summary>
     internal ChainHead End { get; private init; } = new(Last, Segments: 0, LogBytes: 0);
 
+    /// <summary>The listing by which that end was found; null for a kept point.</summary>
+    internal SegmentListing? Newest { get; private init; }
+
     /// <summary>The span before it in its timeline. Its last points may also be the first of this one.</summary>
     internal ArchiveSpan? Previous { get; private init; }
 
@@ -87,6 +90,22 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
         {
             return [];
         }
+    }
+
+    /// <summary>Yields the bases from which a replay reaches a point in time, newest first. The last is the span's first base.</summary>
+    /// <exception cref="ArchiveException">The manifest of that one cannot be used.</exception>
+    internal IEnumerable<(BaseName Name, BaseManifest Manifest)> ListStarts(ArchiveStore archive, PointInTime pointInTime)
+    {
+        foreach (var name in Bases.Skip(1).Reverse())
+        {
+            if (archive.FindUsable([name], onFault: static _ => { }) is { } found
+                && pointInTime.Follows(Clocks.Correct(found.Manifest.Point)))
+            {
+                yield return found;
+            }
+        }
+
+        yield return (Bases[0], archive.ReadManifest(Bases[0]));
     }
 
     private static List<ArchiveSpan> ReadTimeline(ArchiveStore archive, IEnumerable<BaseName> bases, List<ArchiveException> faults)
@@ -149,7 +168,8 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
 
         var later = bases[(Array.IndexOf(bases, oldest) + 1)..];
         var newest = archive.FindUsable(Enumerable.Reverse(later), onFault)?.Manifest ?? first;
-        var (end, damage) = archive.ReadHead(oldest.Chain, newest.Head);
+        var listing = new SegmentListing(archive, oldest.Chain, newest.Head);
+        var (end, damage) = archive.ReadHead(oldest.Chain, newest.Head, listing);
         if (damage is not null)
         {
             onFault(new ArchiveException(damage));
@@ -163,6 +183,7 @@ public sealed record ArchiveSpan(IReadOnlyList<BaseName> Bases, ArchivePoint Fir
         return new ArchiveSpan([oldest, .. reached], first.Point, hasSegments ? end.Last : first.Point)
         {
             Damage = damage,
+            Newest = listing,
             HistoryStart = DateTimeOffset.FromUnixTimeMilliseconds(first.HistoryStartMs),
             End = hasSegments ? end : first.Head,
         };

@@ -163,10 +163,13 @@ public sealed class ArchiveStore : IDisposable
 
     /// <summary>Finds the end of a chain, from a point that it is known to have.</summary>
     /// <returns>The end of the segment that reaches furthest and can be used, and the fault of one that goes beyond it, if any.</returns>
-    internal (ChainHead Head, string? Damage) ReadHead(ChainName chain, ChainHead known)
+    internal (ChainHead Head, string? Damage) ReadHead(ChainName chain, ChainHead known) =>
+        ReadHead(chain, known, new SegmentListing(this, chain, known));
+
+    /// <inheritdoc cref="ReadHead(ChainName, ChainHead)"/>
+    internal (ChainHead Head, string? Damage) ReadHead(ChainName chain, ChainHead known, SegmentListing listing)
     {
-        var after = LogSegmentName.PrefixOf(chain, Math.Max(0, known.Segments - NumberMargin));
-        var names = ListSegments(LogSegmentName.FolderOf(chain), after);
+        var names = listing.Segments.Keys;
         var version1 = ListSegments(LogSegmentName.Version1FolderOf(chain), $"{LogSegmentName.OfVersion1(chain, known.Last.Id.Index)}");
         var voidWriters = ListVoidWriters(chain);
         var head = known;
@@ -220,7 +223,7 @@ public sealed class ArchiveStore : IDisposable
     }
 
     /// <exception cref="ArchiveException">The object is missing, cold or damaged, or the key does not fit.</exception>
-    internal byte[] Read(string name) => Unseal(name, ReadStored(name));
+    internal byte[] Read(string name) => Unseal(name, ReadStored(name), trustsTag: false);
 
     internal byte[] ReadStored(string name)
     {
@@ -235,17 +238,36 @@ public sealed class ArchiveStore : IDisposable
     }
 
     /// <inheritdoc cref="ObjectSeal.Open"/>
-    internal byte[] Unseal(string name, byte[] stored) => _seal.Open(name, stored);
+    internal byte[] Unseal(string name, byte[] stored, bool trustsTag) => _seal.Open(name, stored, trustsTag);
 
     /// <summary>Returns an object as it is stored.</summary>
-    internal ReadOnlyMemory<byte> Seal(string name, ReadOnlySpan<byte> content) => _seal.Seal(name, content);
+    internal ReadOnlyMemory<byte> Seal(string name, ReadOnlySpan<byte> content, Envelope envelope) => _seal.Seal(name, content, envelope);
 
-    internal ReadOnlyMemory<byte> Seal(string name, long bytesHint, Action<BinaryWriter> write)
+    /// <summary>The same for an object that the last release reads too.</summary>
+    internal ReadOnlyMemory<byte> Seal(string name, ReadOnlySpan<byte> content) => Seal(name, content, Envelope.Brotli);
+
+    internal ReadOnlyMemory<byte> Seal(string name, long bytesHint, Action<BinaryWriter> write) =>
+        Seal(name, Encode(bytesHint, write).Span);
+
+    internal static ReadOnlyMemory<byte> Encode(long bytesHint, Action<BinaryWriter> write)
     {
         var content = new MemoryStream((int)bytesHint);
         using var output = new BinaryWriter(content);
         write(output);
-        return Seal(name, content.GetBuffer().AsSpan(0, (int)content.Length));
+        return content.GetBuffer().AsMemory(0, (int)content.Length);
+    }
+
+    internal static T Decode<T>(string name, byte[] content, Func<BinaryReader, T> read)
+    {
+        using var input = new BinaryReader(new MemoryStream(content));
+        try
+        {
+            return read(input);
+        }
+        catch (Exception malformed) when (malformed is EndOfStreamException or FormatException)
+        {
+            throw new ArchiveException($"The backup's object {name} is malformed.");
+        }
     }
 
     private IReadOnlyList<BaseName> WithoutVoid(IReadOnlyList<BaseName> bases)
@@ -266,17 +288,4 @@ public sealed class ArchiveStore : IDisposable
     private static IObjectStore OpenObjects(ArchiveOptions options) => ObjectStores.FindProblem(options.Url) is { } problem
         ? throw new IOException($"--backup-url is invalid: {problem}")
         : ObjectStores.Open(options.Url, options.OpenBucket);
-
-    private static T Decode<T>(string name, byte[] content, Func<BinaryReader, T> read)
-    {
-        using var input = new BinaryReader(new MemoryStream(content));
-        try
-        {
-            return read(input);
-        }
-        catch (EndOfStreamException)
-        {
-            throw new ArchiveException($"The backup's object {name} is malformed.");
-        }
-    }
 }

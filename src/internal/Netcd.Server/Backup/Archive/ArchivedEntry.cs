@@ -20,6 +20,9 @@ internal sealed record ArchivedEntry(Entry Entry, ArchivePoint Point, ApplyRules
     /// <summary>Whether it was read from the WAL and may have changed nothing, so that other members lack it. Only in memory.</summary>
     public bool MayBeNoWrite { get; init; }
 
+    /// <summary>The time that a replay gives the v2 store, for the TTLs in its events.</summary>
+    public long AppliedNs => Point.TimeMs * 1_000_000;
+
     /// <summary>What it takes in memory.</summary>
     public long Bytes => BytesOf(Entry);
 

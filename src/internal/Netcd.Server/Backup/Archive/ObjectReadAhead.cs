@@ -18,6 +18,9 @@ internal sealed class ObjectReadAhead(ArchiveStore archive, IEnumerable<ListedOb
     private long _storedRoom = archive.ReadAheadBytes / 2;
     private long _contentRoom = archive.ReadAheadBytes / 2;
 
+    /// <summary>Whether the GCM tag of an encrypted object is proof enough, and its checksum is not computed.</summary>
+    public bool TrustsTags { get; init; }
+
     /// <summary>Returns the content of an object of the list, and drops those before it.</summary>
     /// <exception cref="IOException">It cannot be read or used.</exception>
     public byte[] Read(string name)
@@ -41,7 +44,7 @@ internal sealed class ObjectReadAhead(ArchiveStore archive, IEnumerable<ListedOb
         var objectsMax = archive.ReadAheadBytes == 0 ? 1 : ObjectsMax;
         while (_window.Count < objectsMax && _waiting.TryPeek(out var next) && (next.Bytes <= _storedRoom || _window.Count < 2))
         {
-            var download = new Download(archive, _waiting.Dequeue());
+            var download = new Download(archive, _waiting.Dequeue(), TrustsTags);
             _storedRoom -= next.Bytes;
             _window.Enqueue(download);
             if (_window.Count > 1)
@@ -74,11 +77,11 @@ internal sealed class ObjectReadAhead(ArchiveStore archive, IEnumerable<ListedOb
 
         private long _reservedBytes;
 
-        public Download(ArchiveStore archive, ListedObject listed)
+        public Download(ArchiveStore archive, ListedObject listed, bool trustsTag)
         {
             Listed = listed;
             Stored = new Lazy<byte[]>(() => archive.ReadStored(listed.Name));
-            Content = new Lazy<byte[]>(() => archive.Unseal(listed.Name, Stored.Value));
+            Content = new Lazy<byte[]>(() => archive.Unseal(listed.Name, Stored.Value, trustsTag));
         }
 
         public ListedObject Listed { get; }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Security.Cryptography;
@@ -10,14 +11,14 @@ namespace Netcd.Server.Backup.Archive;
 /// <param name="keys">The first seals, and each opens. None for no encryption.</param>
 internal sealed class ObjectSeal(params byte[][] keys)
 {
-    private const byte Version = 1;
     private const int KeyBytes = 32;
     private const int KeysMax = 16;
     private const int TagBytes = 16;
     private const int NonceBytes = 12;
     private const int HeaderBytes = 44;
     private const int BrotliQuality = 1;
-    private const int BrotliWindow = 20;
+    private const int ZstandardQuality = 1;
+    private const int WindowBits = 20;
 
     private static readonly Range KeyIdAt = 8..16;
     private static readonly Range SaltAt = 16..40;
@@ -67,23 +68,29 @@ internal sealed class ObjectSeal(params byte[][] keys)
     /// <summary>Returns a seal that opens only what it would seal.</summary>
     public ObjectSeal WithoutOldKeys() => new([.. keys.Take(1)]);
 
-    public ReadOnlyMemory<byte> Seal(string name, ReadOnlySpan<byte> content)
+    public ReadOnlyMemory<byte> Seal(string name, ReadOnlySpan<byte> content, Envelope envelope)
     {
-        var room = BrotliEncoder.GetMaxCompressedLength(content.Length);
-        var stored = GC.AllocateUninitializedArray<byte>(HeaderBytes + room + TagBytes + SHA256.HashSizeInBytes);
-        var header = stored.AsSpan(0, HeaderBytes);
-        Magic.CopyTo(header);
-        header[Magic.Length] = Version;
-        _keyIds[0].CopyTo(header[KeyIdAt]);
-        RandomNumberGenerator.Fill(header[SaltAt]);
-        BinaryPrimitives.WriteInt32LittleEndian(header[LengthAt], content.Length);
-        if (content.Length > IObjectStore.ObjectBytesMax / 2
-            || !BrotliEncoder.TryCompress(content, stored.AsSpan(HeaderBytes, room), out var bytes, BrotliQuality, BrotliWindow))
+        if (content.Length > IObjectStore.ObjectBytesMax / 2)
         {
             throw new IOException($"{name} is too large for the backup: {content.Length} bytes.");
         }
 
-        var end = HeaderBytes + bytes;
+        var isBrotli = envelope == Envelope.Brotli;
+        var room = isBrotli
+            ? BrotliEncoder.GetMaxCompressedLength(content.Length)
+            : (int)ZstandardEncoder.GetMaxCompressedLength(content.Length);
+        var stored = GC.AllocateUninitializedArray<byte>(HeaderBytes + room + TagBytes + SHA256.HashSizeInBytes);
+        var header = stored.AsSpan(0, HeaderBytes);
+        Magic.CopyTo(header);
+        header[Magic.Length] = (byte)envelope;
+        _keyIds[0].CopyTo(header[KeyIdAt]);
+        RandomNumberGenerator.Fill(header[SaltAt]);
+        BinaryPrimitives.WriteInt32LittleEndian(header[LengthAt], content.Length);
+        int bytes;
+        var fits = isBrotli
+            ? BrotliEncoder.TryCompress(content, stored.AsSpan(HeaderBytes, room), out bytes, BrotliQuality, WindowBits)
+            : ZstandardEncoder.TryCompress(content, stored.AsSpan(HeaderBytes, room), out bytes, ZstandardQuality, WindowBits);
+        var end = HeaderBytes + (fits ? bytes : throw new IOException($"{name} cannot be compressed."));
         if (keys is [var key, ..])
         {
             using var cipher = CipherOf(key, name, header);
@@ -96,20 +103,55 @@ internal sealed class ObjectSeal(params byte[][] keys)
         return stored.AsMemory(0, end + SHA256.HashSizeInBytes);
     }
 
-    /// <summary>Returns the content of an object, and overwrites the object.</summary>
+    /// <summary>Returns the content of an object.</summary>
+    /// <param name="name">Its name.</param>
+    /// <param name="stored">The object.</param>
+    /// <param name="trustsTag">Whether a valid GCM tag saves the slow checksum. That then only tells damage from a forgery.</param>
     /// <exception cref="ArchiveException">It is damaged, or the key does not fit.</exception>
-    public byte[] Open(string name, byte[] stored)
+    public byte[] Open(string name, byte[] stored, bool trustsTag)
     {
         var end = stored.Length - SHA256.HashSizeInBytes;
-        if (end < HeaderBytes || !ChecksumOf(name, stored.AsSpan(0, end)).AsSpan().SequenceEqual(stored.AsSpan(end)))
+        var checksLater = trustsTag && keys.Length > 0;
+        if (end < HeaderBytes || (!checksLater && !IsIntact(name, stored)))
         {
-            throw Error("is damaged: its checksum does not match");
+            throw Damage(name);
         }
 
-        var header = stored.AsSpan(0, HeaderBytes);
-        if (!header.StartsWith(Magic) || header[Magic.Length] != Version)
+        try
         {
-            throw Error($"has format version {header[Magic.Length]}, which this program does not know. Upgrade it");
+            return Unpack(name, stored, end);
+        }
+        catch (ArchiveException) when (checksLater && !IsIntact(name, stored))
+        {
+            throw Damage(name);
+        }
+    }
+
+    private static ArchiveException Error(string name, string problem) => new($"The backup's object {name} {problem}.");
+
+    private static ArchiveException Damage(string name) => Error(name, "is damaged: its checksum does not match");
+
+    private static bool IsIntact(string name, ReadOnlySpan<byte> stored) =>
+        stored[^SHA256.HashSizeInBytes..].SequenceEqual(ChecksumOf(name, stored[..^SHA256.HashSizeInBytes]));
+
+    private static byte[] Decompress(string name, byte[] stored, ReadOnlySpan<byte> body)
+    {
+        var content = GC.AllocateUninitializedArray<byte>(ReadContentBytes(stored));
+        int bytes;
+        var isWhole = (Envelope)stored[Magic.Length] == Envelope.Brotli
+            ? BrotliDecoder.TryDecompress(body, content, out bytes)
+            : ZstandardDecoder.TryDecompress(body, content, out bytes);
+        return isWhole && bytes == BinaryPrimitives.ReadInt32LittleEndian(stored.AsSpan(LengthAt))
+            ? content
+            : throw Error(name, "cannot be unpacked");
+    }
+
+    private byte[] Unpack(string name, byte[] stored, int end)
+    {
+        var header = stored.AsSpan(0, HeaderBytes);
+        if (!header.StartsWith(Magic) || (Envelope)header[Magic.Length] is not (Envelope.Brotli or Envelope.Zstandard))
+        {
+            throw Error(name, $"has format version {header[Magic.Length]}, which this program does not know. Upgrade it");
         }
 
         var position = Array.FindIndex(_keyIds, id => stored.AsSpan(KeyIdAt).SequenceEqual(id));
@@ -118,29 +160,32 @@ internal sealed class ObjectSeal(params byte[][] keys)
             var problem = keys.Length == 0 ? "is encrypted: give --backup-key-file"
                 : header[KeyIdAt].ContainsAnyExcept((byte)0) ? "is intact, but has another key than that of --backup-key-file"
                 : "is not encrypted, so the key cannot vouch for it. If you trust it, leave out --backup-key-file";
-            throw new ArchiveException(Error(problem).Message) { HasOtherKey = true };
+            throw new ArchiveException(Error(name, problem).Message) { HasOtherKey = true };
         }
 
         var body = stored.AsSpan(HeaderBytes..end);
-        if (keys.Length > 0)
+        if (keys.Length == 0)
         {
-            try
-            {
-                using var cipher = CipherOf(keys[position], name, header);
-                cipher.Decrypt(new byte[NonceBytes], body[..^TagBytes], body[^TagBytes..], body[..^TagBytes], header);
-                body = body[..^TagBytes];
-            }
-            catch (Exception forged) when (forged is CryptographicException or ArgumentOutOfRangeException)
-            {
-                throw Error("was changed by someone without the key");
-            }
+            return Decompress(name, stored, body);
         }
 
-        var length = BinaryPrimitives.ReadInt32LittleEndian(header[LengthAt]);
-        var content = GC.AllocateUninitializedArray<byte>(ReadContentBytes(stored));
-        return BrotliDecoder.TryDecompress(body, content, out var bytes) && bytes == length ? content : throw Error("cannot be unpacked");
-
-        ArchiveException Error(string problem) => new($"The backup's object {name} {problem}.");
+        // Not in place: a failure erases the output, and the checksum may yet need the object.
+        var buffer = ArrayPool<byte>.Shared.Rent(body.Length);
+        try
+        {
+            using var cipher = CipherOf(keys[position], name, header);
+            var clear = buffer.AsSpan(0, body.Length - TagBytes);
+            cipher.Decrypt(new byte[NonceBytes], body[..^TagBytes], body[^TagBytes..], clear, header);
+            return Decompress(name, stored, clear);
+        }
+        catch (Exception forged) when (forged is CryptographicException or ArgumentOutOfRangeException)
+        {
+            throw Error(name, "was changed by someone without the key");
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
     }
 
     /// <summary>Each object has a key of its own, so the nonce may be constant. With the name in it, none can pose as another.</summary>

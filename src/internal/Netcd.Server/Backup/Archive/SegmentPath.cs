@@ -6,6 +6,8 @@ namespace Netcd.Server.Backup.Archive;
 /// <remarks>It lists only the folders that it passes. It goes on before a missing segment, so that a replay gets as far as that.</remarks>
 internal sealed class SegmentPath(ArchiveStore archive, ChainName chain)
 {
+    private const long KnownFolder = long.MinValue;
+
     private readonly Dictionary<long, ILookup<long, LogSegmentName>> _folders = [];
     private readonly Dictionary<LogSegmentName, ListedObject> _listed = [];
     private HashSet<uint>? _voidWriters;
@@ -14,6 +16,9 @@ internal sealed class SegmentPath(ArchiveStore archive, ChainName chain)
 
     /// <summary>The lowest number at which to look for the segment before a missing one.</summary>
     public long NumberMin { get; init; }
+
+    /// <summary>A listing that it need not repeat. It must have been made after the heads that it is asked for.</summary>
+    public SegmentListing? Known { get; init; }
 
     /// <summary>Returns the segments with the writes after an index, up to a head. The first is on top.</summary>
     public Stack<LogSegmentName> Find(ulong after, ChainHead end)
@@ -39,7 +44,7 @@ internal sealed class SegmentPath(ArchiveStore archive, ChainName chain)
     }
 
     /// <summary>Returns the object of a segment that <see cref="Find"/> has returned.</summary>
-    public ListedObject ObjectOf(LogSegmentName name) => _listed[name];
+    public ListedObject ObjectOf(LogSegmentName name) => Known?.Segments.TryGetValue(name, out var known) == true ? known : _listed[name];
 
     /// <summary>Returns the last index of a segment; null if none has that number.</summary>
     public ulong? FindLastIndex(long number) => WithNumber(number).Min(static name => (ulong?)name.Last);
@@ -78,12 +83,12 @@ internal sealed class SegmentPath(ArchiveStore archive, ChainName chain)
 
     private IEnumerable<LogSegmentName> WithNumber(long number)
     {
-        var key = number / LogSegmentName.PerFolder;
+        var key = number >= Known?.NumberMin ? KnownFolder : number / LogSegmentName.PerFolder;
         if (!_folders.TryGetValue(key, out var folder))
         {
             _voidWriters ??= archive.ListVoidWriters(chain);
-            folder = List(LogSegmentName.FolderOf(chain, number), after: "")
-                .Where(name => !_voidWriters.Contains(name.Writer)).ToLookup(static name => name.Number);
+            var names = number >= Known?.NumberMin ? Known.Segments.Keys : List(LogSegmentName.FolderOf(chain, number), after: "");
+            folder = names.Where(name => !_voidWriters.Contains(name.Writer)).ToLookup(static name => name.Number);
             _folders.Add(key, folder);
         }
 

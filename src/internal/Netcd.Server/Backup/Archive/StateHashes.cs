@@ -6,6 +6,7 @@ using Netcd.Mvcc.Persistence;
 using Netcd.Mvcc.Requests;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Tree;
+using Netcd.Wire.Buckets;
 
 namespace Netcd.Server.Backup.Archive;
 
@@ -21,7 +22,12 @@ internal static class StateHashes
         [.. new[] { store.Peek(KeySpaces.Client), store.Peek(KeySpaces.Auth) }.OfType<StoreNode>()];
 
     /// <summary>Hashes both stores, without what members may differ in: the salts of passwords and the remaining TTLs of leases.</summary>
-    public static ulong OfState(StoreNode[] v2Roots, IReadOnlyList<BucketSource> buckets, CancellationToken cancellationToken)
+    public static ulong OfState(StoreNode[] v2Roots, IReadOnlyList<BucketSource> buckets, CancellationToken cancellationToken) =>
+        OfStateWhile(v2Roots, visit => Read(buckets, MvccBuckets.Keys, visit), buckets, cancellationToken);
+
+    /// <summary>The same for a caller that reads the bucket of the keys anyway, and passes each of its pairs to a visitor.</summary>
+    public static ulong OfStateWhile(
+        StoreNode[] v2Roots, Action<PairVisitor> readKeys, IReadOnlyList<BucketSource> buckets, CancellationToken cancellationToken)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var pending = new Stack<StoreNode>(v2Roots.SelectMany(static root => root.Children));
@@ -37,17 +43,20 @@ internal static class StateHashes
             }
         }
 
-        foreach (var name in (string[])[MvccBuckets.Keys, MvccBuckets.Leases, MvccBuckets.Auth, MvccBuckets.Users, MvccBuckets.Roles])
+        readKeys(VisitorOf(hasValues: true));
+        foreach (var name in (string[])[MvccBuckets.Leases, MvccBuckets.Auth, MvccBuckets.Users, MvccBuckets.Roles])
         {
-            buckets.FirstOrDefault(bucket => bucket.Name == name)?.Read((key, value) =>
-            {
-                cancellationToken.ThrowIfCancellationRequested();
-                Add(hash, key);
-                Add(hash, name is MvccBuckets.Leases or MvccBuckets.Users ? default : value);
-            });
+            Read(buckets, name, VisitorOf(hasValues: name is not (MvccBuckets.Leases or MvccBuckets.Users)));
         }
 
         return Finish(hash);
+
+        PairVisitor VisitorOf(bool hasValues) => (key, value) =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            Add(hash, key);
+            Add(hash, hasValues ? value : default);
+        };
     }
 
     /// <summary>Hashes the v3 changes between two points. Returns 0 if some are compacted, or a revision is unknown.</summary>
@@ -76,6 +85,9 @@ internal static class StateHashes
 
         return last.Revision == 0 ? 0 : Finish(hash);
     }
+
+    private static void Read(IReadOnlyList<BucketSource> buckets, string name, PairVisitor visit) =>
+        buckets.FirstOrDefault(bucket => bucket.Name == name)?.Read(visit);
 
     private static void Add(IncrementalHash hash, ReadOnlySpan<byte> data)
     {

@@ -39,6 +39,9 @@ internal sealed class TimelineClocks
     /// <summary>Whether a write was timed by a clock that is not believed.</summary>
     public bool Doubts(ulong index) => FindDoubt(index) is not null;
 
+    /// <summary>The same for any write from one index to another.</summary>
+    public bool DoubtsAny(ulong first, ulong last) => _doubted.Exists(one => one.Run.FirstIndex <= last && first <= one.Run.LastIndex);
+
     private static bool Outweighs(ClockRun run, ClockRun other) =>
         run.EndMs - run.StartMs >= Math.Max(WeightyMs, WeightFactor * (other.EndMs - other.StartMs));
 

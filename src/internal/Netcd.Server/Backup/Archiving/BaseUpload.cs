@@ -29,11 +29,12 @@ internal sealed class BaseUpload(
     /// <summary>Uploads a part, or lets it wait. It blocks.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="content">Its content.</param>
+    /// <param name="envelope">How to compress it.</param>
     /// <param name="isUrgent">Whether a compaction waits for the base's values.</param>
-    public void Add(string name, ReadOnlySpan<byte> content, bool isUrgent)
+    public void Add(string name, ReadOnlySpan<byte> content, Envelope envelope, bool isUrgent)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var stored = archive.Seal(name, content);
+        var stored = archive.Seal(name, content, envelope);
         _partCount++;
         if ((isUrgent || _hasFailed || time.GetElapsedTime(_startedAt) >= DirectTimeMax) && spool.TryAdd(name, stored.Span))
         {

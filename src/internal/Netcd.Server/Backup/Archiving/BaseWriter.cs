@@ -47,8 +47,8 @@ internal sealed class BaseWriter(
         var last = image.Last.NotBefore(head.Last.TimeMs);
         var name = new BaseName(chain.Name, image.Index, nowMs);
         var manifest = image.WriteParts(
-            (number, part) => upload.Add(name.PartName(number), part.Span, IsUrgent()), buckets => pacer.Pace(buckets, IsUrgent),
-            cancellationToken);
+            (number, part, envelope) => upload.Add(name.PartName(number), part.Span, envelope, IsUrgent()),
+            buckets => pacer.Pace(buckets, IsUrgent), cancellationToken);
         return (name, manifest with
         {
             Point = last.Point,

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Indexing;
 using Netcd.Server.Backup.Keeping;
 using Netcd.Server.Logging;
 using Netcd.Server.Options;
@@ -7,7 +8,7 @@ using Netcd.Server.Scheduling;
 
 namespace Netcd.Server.Backup.Archiving;
 
-/// <summary>Writes one writer's bases and kept points, checks them, and deletes what has expired. One job runs at a time.</summary>
+/// <summary>Writes one writer's bases, digests and kept points, checks them, and deletes what has expired, one job at a time.</summary>
 internal sealed class ChainUpkeep : IDisposable
 {
     /// <summary>A base is due when the log after the last is as large as that, and as this.</summary>
@@ -34,7 +35,7 @@ internal sealed class ChainUpkeep : IDisposable
     private readonly Deadline _count;
     private readonly Deadline _keep;
     private Task<(BaseName Name, BaseManifest Manifest)>? _base;
-    private Task? _chore; // A deletion, a count, notes, a check, or the keeping of a point.
+    private Task? _chore; // A deletion, a count, notes, a digest, a check, or the keeping of a point.
     private bool _isChoreOptional;
     private volatile bool _areMembersNoted;
     private string? _baseFailure;
@@ -128,6 +129,12 @@ internal sealed class ChainUpkeep : IDisposable
             _isChoreOptional = true;
             _chore = _inspector.Start(Chain, newest, _threads, _abandon.Token);
         }
+        else if (mayStartBase && _writer.Digests.IsDue(_options.SegmentsPerDigest) && Chain.Base is { } last
+            && _writer.Digests.Take(last.Name, last.Manifest.Head.Segments) is var (digest, segments))
+        {
+            _isChoreOptional = true;
+            _chore = _threads.Run(() => StoreDigest(digest, segments));
+        }
     }
 
     /// <summary>Takes the result of a job that has ended, and throws its failure. Returns whether a base has ended a gap.</summary>
@@ -171,6 +178,18 @@ internal sealed class ChainUpkeep : IDisposable
     {
         _clearBases = _archive.ListClearBases(_archive.ListAllBases().Where(name => name.Chain != own)).Count;
         _count.Set(_clearBases > 0 ? TimeSpan.FromMinutes(1) : ArchiveRetention.Interval);
+    }
+
+    private void StoreDigest(DigestName name, List<SegmentWrites> segments)
+    {
+        try
+        {
+            LogDigest.Store(_archive, name, segments, _abandon.Token);
+        }
+        catch (IOException)
+        {
+            // Readers download those segments instead. The next segment reports an object store that fails.
+        }
     }
 
     /// <summary>Its failure holds up neither segments nor bases.</summary>

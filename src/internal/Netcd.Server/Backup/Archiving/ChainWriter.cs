@@ -1,5 +1,6 @@
 using Netcd.Mvcc;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Indexing;
 
 namespace Netcd.Server.Backup.Archiving;
 
@@ -7,7 +8,7 @@ namespace Netcd.Server.Backup.Archiving;
 internal sealed class ChainWriter(ArchiveStore archive, MvccReader store, OpenChain chain, WriterClaim claim)
 {
     /// <summary>A segment whose upload has failed. It may exist all the same, so the next attempt has the same bytes.</summary>
-    private (string Name, ReadOnlyMemory<byte> Stored, ChainHead Head)? _unconfirmed;
+    private (string Name, ReadOnlyMemory<byte> Stored, LogSegment Segment)? _unconfirmed;
 
     public OpenChain Chain => chain;
 
@@ -16,18 +17,22 @@ internal sealed class ChainWriter(ArchiveStore archive, MvccReader store, OpenCh
     /// <summary>Whether an original may yet void the claim. Nothing is uploaded until then.</summary>
     public bool IsOnTrial { get; set; } = true;
 
+    /// <summary>The writes of the uploaded segments that may yet get a digest.</summary>
+    public DigestQueue Digests { get; } = new();
+
     /// <summary>Uploads the writes after the head, or else repeats the upload that has failed.</summary>
     public void Append(List<ArchivedEntry> entries)
     {
         Invariant.Holds(!IsOnTrial);
-        var (name, stored, head) = _unconfirmed ??= Seal(entries);
-        Invariant.Holds(head.Segments == chain.Head.Segments + 1);
+        var (name, stored, segment) = _unconfirmed ??= Seal(entries);
+        Invariant.Holds(segment.Head.Segments == chain.Head.Segments + 1);
         archive.Objects.TryCreate(name, stored);
-        chain.Head = head;
+        chain.Head = segment.Head;
         _unconfirmed = null;
+        Digests.Add(segment);
     }
 
-    private (string, ReadOnlyMemory<byte>, ChainHead) Seal(List<ArchivedEntry> entries)
+    private (string, ReadOnlyMemory<byte>, LogSegment) Seal(List<ArchivedEntry> entries)
     {
         Invariant.Holds(claim.History == chain.Name.History);
         Invariant.Holds(!entries[^1].MayBeNoWrite); // Another member could not go on from it.
@@ -57,6 +62,6 @@ internal sealed class ChainWriter(ArchiveStore archive, MvccReader store, OpenCh
         };
         var segment = new LogSegment(head, previous.Last, StateHashes.OfChanges(store, previous.Last, head.Last), entries);
         var name = new LogSegmentName(chain.Name, head.Segments, previous.NextIndex, head.Last.Id.Index, claim.Writer, previous.Writer);
-        return ($"{name}", archive.Seal($"{name}", bytes, segment.Write), head);
+        return ($"{name}", archive.Seal($"{name}", bytes, segment.Write), segment);
     }
 }

@@ -35,7 +35,8 @@ public sealed class KeptPoints(ArchiveStore archive)
         var (image, leaseTtlSecondsMin) = replay.Freeze();
         var kept = new BaseName(span.Chain, image.Index, archive.NowMs) { KeptAs = name };
         var manifest = image.WriteParts(
-            (number, part) => archive.Objects.TryCreate(kept.PartName(number), archive.Seal(kept.PartName(number), part.Span)),
+            (number, part, envelope) =>
+                archive.Objects.TryCreate(kept.PartName(number), archive.Seal(kept.PartName(number), part.Span, envelope)),
             pace: static buckets => [.. buckets], CancellationToken.None);
         manifest = manifest with
         {

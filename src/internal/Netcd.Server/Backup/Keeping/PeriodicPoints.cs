@@ -1,4 +1,5 @@
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Indexing;
 using Netcd.Server.Options;
 
 namespace Netcd.Server.Backup.Keeping;
@@ -25,9 +26,19 @@ internal sealed class PeriodicPoints(ArchiveStore archive, CancellationToken can
             // An earlier attempt may have left parts, and an immutable bucket may refuse a second upload.
             foreach (var number in Enumerable.Range(0, manifest.Parts).ExceptBy(parts, copy.PartName))
             {
-                cancellationToken.ThrowIfCancellationRequested();
-                var part = copy.PartName(number);
-                archive.Objects.TryCreate(part, archive.Seal(part, archive.Read(newest.PartName(number))));
+                Copy(number, Envelope.Brotli);
+            }
+
+            try
+            {
+                foreach (var number in IndexNumbers.ListIndex(archive, newest).ExceptBy(parts, copy.PartName))
+                {
+                    Copy(number, Envelope.Zstandard);
+                }
+            }
+            catch (ArchiveException)
+            {
+                // Without an index, the point is only slower to read.
             }
 
             cancellationToken.ThrowIfCancellationRequested();
@@ -42,6 +53,13 @@ internal sealed class PeriodicPoints(ArchiveStore archive, CancellationToken can
         }
 
         return isDue ? copy : null;
+
+        void Copy(int number, Envelope envelope)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var part = copy.PartName(number);
+            archive.Objects.TryCreate(part, archive.Seal(part, archive.Read(newest.PartName(number)), envelope));
+        }
 
         bool IsOwn(BaseName name) => (name.Chain.Cluster, name.Chain.History) == (newest.Chain.Cluster, newest.Chain.History)
             && name.KeptAs?.StartsWith(NamePrefix, StringComparison.Ordinal) == true;

@@ -9,7 +9,7 @@ using Netcd.Server.Options;
 namespace Netcd.Server.Backup.Reading;
 
 /// <summary>Reads v3 keys of the past from a member's own backup, for the console. Thread-safe.</summary>
-/// <remarks>That is a whole restore inside the member. So one runs at a time, and gives up before memory or disk get scarce.</remarks>
+/// <remarks>Without an index, that is a whole restore. So one runs at a time, and gives up before memory or disk get scarce.</remarks>
 public sealed class ArchivedKeys
 {
     private const string Advice = "Use \"netcdctl undo\".";
@@ -67,7 +67,19 @@ public sealed class ArchivedKeys
         var own = new ClusterPosition(_store.CurrentRevision, V2Index: null) { TimelineId = ClusterTimeline.ReadTag(_markers)?.TimelineId };
         using var archive = ArchiveStore.Open(
             _archive.ForReading(RetryTimeout, (_, time) => Task.Delay(time, cancellationToken).Wait(cancellationToken)), _time);
-        using var state = Open(new TimelineList(archive), own, pointInTime, cancellationToken);
+        try
+        {
+            using var state = Open(new TimelineList(archive), own, pointInTime, cancellationToken);
+            return Read(state, range);
+        }
+        catch (ArchiveException failure) when (_archive.MayBeCuredByDeleted(failure))
+        {
+            throw new ArchiveException($"{failure.Message} The bucket keeps deleted objects. Use \"netcdctl undo --include-deleted\".");
+        }
+    }
+
+    private ArchivedRange Read(PastState state, KeyRange range)
+    {
         var keys = new List<ArchivedKey>();
         var roomBytes = _options.Memory.UnsavedBytesMax;
         foreach (var record in state.ReadKeys(range, state.Point.Revision, seek: null))
@@ -85,21 +97,14 @@ public sealed class ArchivedKeys
     /// <summary>It reads no deleted object: those may be older than the retention, and only the bucket's owner may have them.</summary>
     private PastState Open(TimelineList timelines, ClusterPosition own, PointInTime pointInTime, CancellationToken cancellationToken)
     {
-        try
+        var choice = new TimelineChoice.Named(timelines.All.FirstOrDefault(one => one.Key == own.TimelineId)?.Key
+            ?? throw new ArchiveException("The backup has nothing of this cluster yet."));
+        var reader = new PastReader(timelines, choice, _options.DataDirectory)
         {
-            var choice = new TimelineChoice.Named(timelines.All.FirstOrDefault(one => one.Key == own.TimelineId)?.Key
-                ?? throw new ArchiveException("The backup has nothing of this cluster yet."));
-            var reader = new PastReader(timelines, choice, _options.DataDirectory)
-            {
-                TimeFlag = "the time",
-                CountReads = () => (LimitReads(cancellationToken), null),
-            };
-            return reader.Open(pointInTime, own);
-        }
-        catch (ArchiveException failure) when (_archive.MayBeCuredByDeleted(failure))
-        {
-            throw new ArchiveException($"{failure.Message} The bucket keeps deleted objects. Use \"netcdctl undo --include-deleted\".");
-        }
+            TimeFlag = "the time",
+            CountReads = () => (LimitReads(cancellationToken), null),
+        };
+        return reader.Find(pointInTime, own);
     }
 
     private Action<long> LimitReads(CancellationToken cancellationToken)

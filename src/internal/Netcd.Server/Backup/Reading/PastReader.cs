@@ -1,9 +1,10 @@
 using Netcd.Mvcc.Requests;
 using Netcd.Server.Backup.Archive;
+using Netcd.Server.Backup.Indexing;
 
 namespace Netcd.Server.Backup.Reading;
 
-/// <summary>The one reader of a backup's past: it chooses a timeline, checks that this has a point in time, and replays it.</summary>
+/// <summary>The one reader of a backup's past: it chooses a timeline, checks that this has a point in time, and reads it.</summary>
 /// <param name="timelines">The backup.</param>
 /// <param name="choice">The timeline.</param>
 /// <param name="scratch">A path on a disk with space for the v3 data.</param>
@@ -11,6 +12,8 @@ namespace Netcd.Server.Backup.Reading;
 public sealed class PastReader(TimelineList timelines, TimelineChoice choice, string scratch)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
+
+    private readonly IndexLookup _index = new(timelines.Archive);
 
     public Coverage Coverage { get => field ??= Cover(timelines, choice); private set; }
 
@@ -23,8 +26,17 @@ public sealed class PastReader(TimelineList timelines, TimelineChoice choice, st
     /// <summary>Blocks while a running writer has yet to vouch for a time. If it is null, such a time is refused at once.</summary>
     public Action<Coverage, TimeSpan>? Pause { get; init; }
 
+    internal TimelineList Timelines => timelines;
+
     /// <summary>Rebuilds a point in time. The cluster is null if the caller has none.</summary>
     public PastState Open(PointInTime point, ClusterPosition? cluster) => Replay(FindSpan(point, cluster), point);
+
+    /// <summary>The same for a caller that reads some keys. If the backup has an index, it downloads only what those need.</summary>
+    public PastState Find(PointInTime point, ClusterPosition? cluster)
+    {
+        var span = FindSpan(point, cluster);
+        return new(this, span, point, TryIndex(span, point));
+    }
 
     /// <summary>Finds the span that has a point in time. The error names the nearest that the backup has.</summary>
     public ArchiveSpan FindSpan(PointInTime point, ClusterPosition? cluster)
@@ -39,11 +51,7 @@ public sealed class PastReader(TimelineList timelines, TimelineChoice choice, st
     }
 
     /// <summary>Rebuilds a point in time that is known to lie in a span of the coverage, or else the start of that span.</summary>
-    public PastState Replay(ArchiveSpan span, PointInTime point)
-    {
-        var (onRead, onBase) = CountReads();
-        return new(timelines, Coverage, span, point, ArchiveReplay.Open(timelines.Archive, span, point, scratch, onRead, onBase));
-    }
+    public PastState Replay(ArchiveSpan span, PointInTime point) => new(this, span, point, indexed: null);
 
     /// <summary>Offers each change of a period, and returns a sentence for each part of the period that the backup lacks.</summary>
     /// <param name="range">The v3 keys; null for none.</param>
@@ -94,6 +102,14 @@ public sealed class PastReader(TimelineList timelines, TimelineChoice choice, st
 
             return changes;
         }
+    }
+
+    internal IndexedState? TryIndex(ArchiveSpan span, PointInTime point) => _index.TryFind(span, point, CountReads().OnRead);
+
+    internal ArchiveReplay OpenReplay(ArchiveSpan span, PointInTime point)
+    {
+        var (onRead, onBase) = CountReads();
+        return ArchiveReplay.Open(timelines.Archive, span, point, scratch, onRead, onBase);
     }
 
     private static Coverage Cover(TimelineList timelines, TimelineChoice choice)

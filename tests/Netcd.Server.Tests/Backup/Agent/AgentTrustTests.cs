@@ -162,7 +162,7 @@ public sealed class AgentTrustTests : IDisposable
         var agent = await _world.StartAndCatchUpAsync();
         Assert.Equal((true, false), Read() is var first ? (first.IsByAgent, first.HasFailed) : default);
 
-        _world.Objects.Last(static stored => stored.Key.StartsWith("parts/", StringComparison.Ordinal)).Value[50] ^= 1;
+        _world.Objects[_world.Read(static archive => archive.ListBases()[^1]).PartName(1)][50] ^= 1;
         Etcd.Put("key", "later");
         await _world.PassAsync(seconds: 135);
 

@@ -26,7 +26,7 @@ public sealed class LostObjectTests : IDisposable
     public async Task A_base_that_has_lost_a_part_promises_nothing_and_costs_one_new_base()
     {
         var agent = await StartAndWriteAsync(revisions: 2);
-        Lose("parts/", ^1);
+        LoseLastPart();
         Assert.Equal((0, false), ReadIntegrity() is var lost ? (lost.Periods.Count, lost.ReachesEnd) : default);
 
         await _world.UntilAsync("it reports the loss", () => agent.Status.Archive.NeedsBase);
@@ -61,10 +61,10 @@ public sealed class LostObjectTests : IDisposable
     public async Task The_end_of_a_chain_stands_in_for_the_lost_base_of_the_next_and_a_replay_cannot_pass_it()
     {
         await (await StartAndWriteAsync(revisions: 1)).StopAsync(kills: false);
-        var (part, content) = Lose("parts/", ^1);
+        var (part, content) = LoseLastPart();
         await (await StartAndWriteAsync(revisions: 1)).StopAsync(kills: false);
         _world.Objects.Add(part, content);
-        Lose("parts/", ^1);
+        LoseLastPart();
 
         Assert.Equal([(1, 2)], AssertPromisesHold());
         using var archive = ArchiveStore.Open(_world.Options.Archive, _world.Clock);
@@ -241,6 +241,9 @@ public sealed class LostObjectTests : IDisposable
     }
 
     private List<string> Names(string folder) => [.. _world.Objects.Keys.Where(name => name.StartsWith(folder, StringComparison.Ordinal))];
+
+    /// <summary>Only the index follows it.</summary>
+    private (string Name, byte[] Content) LoseLastPart() => Lose("parts/", ^2);
 
     private (string Name, byte[] Content) Lose(string folder, Index position)
     {

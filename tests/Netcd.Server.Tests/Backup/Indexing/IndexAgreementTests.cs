@@ -80,7 +80,7 @@ public sealed class IndexAgreementTests
         string? BeforeOf(KeyRecord record) => sides.TryGetValue(NameOf(record), out var known) ? known.Before : null;
     }
 
-    /// <summary>The index need not notice the damage of what it does not read. Then it has to give the answer of the intact backup.</summary>
+    /// <summary>The index need not notice damage in what it does not read. Then it must answer as for the intact backup.</summary>
     private void AskWithDamage(WrittenBackup backup, Question question, string intact, Random random)
     {
         var names = random.Next(3) == 0 ? [.. backup.Objects.Keys] : backup.Reads;

@@ -5,7 +5,7 @@ using Netcd.Server.Backup.Archive;
 namespace Netcd.Server.Backup.Indexing;
 
 /// <summary>Compares a base's index and digests with the replay of that base. It blocks.</summary>
-/// <remarks>One that is missing or damaged is no fault, since no reader uses it. One that is intact and differs would mislead them.</remarks>
+/// <remarks>One that is missing or damaged is no fault, since no reader uses it. An intact one that differs misleads them.</remarks>
 internal sealed class IndexCheck(ArchiveStore archive, ArchiveSpan span, BaseName name)
 {
     private static readonly KeyRange AllKeys = new(new byte[1], new byte[1]);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
 using Netcd.Disk;
+using Netcd.Disk.Backend;
 using Netcd.Disk.Objects;
 using Netcd.Mvcc;
 using Netcd.Mvcc.Auth;
@@ -30,8 +31,8 @@ public sealed class ArchiveReplay : IDisposable
     private bool _ownsStores = true;
 
     private ArchiveReplay(
-        ArchiveStore archive, ArchiveSpan span, (BaseName, BaseManifest) start, string near, Action<long> onRead, Action<long>? onBase,
-        bool isVerifying)
+        ArchiveStore archive, ArchiveSpan span, (BaseName, BaseManifest) start, ScratchPlace near, Action<long> onRead,
+        Action<long>? onBase, bool isVerifying)
     {
         var (name, manifest) = start;
         onBase?.Invoke(manifest.Bytes);
@@ -76,7 +77,7 @@ public sealed class ArchiveReplay : IDisposable
     /// <param name="onBase">Gets the size of a base before it is read.</param>
     /// <exception cref="IOException">An object cannot be read or used.</exception>
     public static ArchiveReplay Open(
-        ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, string near, Action<long> onRead, Action<long>? onBase = null)
+        ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, ScratchPlace near, Action<long> onRead, Action<long>? onBase = null)
     {
         ArchiveReplay? replay = null;
         try
@@ -108,7 +109,7 @@ public sealed class ArchiveReplay : IDisposable
 
     /// <summary>Rebuilds the last point in time that can be read. The damage is null if that is the end of the span.</summary>
     /// <exception cref="IOException">No base can be used, or the object store fails.</exception>
-    public static ArchiveReplay OpenUntilDamage(ArchiveStore archive, ArchiveSpan span, string near, out string? damage)
+    public static ArchiveReplay OpenUntilDamage(ArchiveStore archive, ArchiveSpan span, ScratchPlace near, out string? damage)
     {
         var replay = OpenBase(archive, span, new PointInTime(), near, onRead: static _ => { }, onBase: null);
         damage = null;
@@ -136,7 +137,7 @@ public sealed class ArchiveReplay : IDisposable
     /// <remarks>That includes the index of each base, and the digests of its log.</remarks>
     /// <returns>The number of writes.</returns>
     /// <exception cref="ArchiveException">An object cannot be used, or a result differs.</exception>
-    public static long Verify(ArchiveStore archive, ArchiveSpan span, string near, Action<long> onRead, Action<long>? onBase = null)
+    public static long Verify(ArchiveStore archive, ArchiveSpan span, ScratchPlace near, Action<long> onRead, Action<long>? onBase = null)
     {
         var writes = 0L;
         for (var i = 0; i < span.Bases.Count; i++)
@@ -191,7 +192,7 @@ public sealed class ArchiveReplay : IDisposable
     /// <summary>Returns the v3 data of this point in time. Do not move on while it is read.</summary>
     public V3Data FreezeV3() => V3Store is { CurrentRevision: <= 1, Leases.Count: 0, Auth.IsUsed: false }
         ? V3Data.None with { StorageVersion = StorageVersion }
-        : new V3Data(_replay.FreezeBuckets(), Entries: []) { StorageVersion = StorageVersion };
+        : _replay.FreezeData() with { StorageVersion = StorageVersion };
 
     public void Dispose()
     {
@@ -238,7 +239,7 @@ public sealed class ArchiveReplay : IDisposable
 
     /// <summary>Loads the newest intact base before a point in time.</summary>
     private static ArchiveReplay OpenBase(
-        ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, string near, Action<long> onRead, Action<long>? onBase)
+        ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, ScratchPlace near, Action<long> onRead, Action<long>? onBase)
     {
         foreach (var start in span.ListStarts(archive, pointInTime))
         {

@@ -40,7 +40,7 @@ def field(number: int, content: bytes) -> bytes:
 def compressible(size: int) -> bytes:
     """Mixes phrases that all values share with random IDs. A backup packs that to about a fifth, as it does Kubernetes' objects."""
     phrases = random.choices(_PHRASES, k=size // len(_PHRASES[0]) + 1)
-    return b"".join(phrase + random.randbytes(4) for phrase in phrases)[:size]
+    return b"".join(phrase + random.randbytes(8) for phrase in phrases)[:size]
 
 
 def put_all(puts: Iterator[dict[str, bytes]]) -> int:

@@ -7,6 +7,7 @@ import random
 import shutil
 import subprocess
 import tempfile
+from itertools import cycle, islice
 from pathlib import Path
 
 from harness import CLIENT_URL, PEER_URL, PORT, Command, compressible, field, measure, member, put_all, wait_for_backup
@@ -34,7 +35,8 @@ def write(programs: Path, count: int, size: int, updates: int) -> tuple[int, int
         first = put_all(iter([{"key": b"/begun", "value": b""}]))
         wait_for_backup(programs / "netcdctl", "backup", first, "--backup-key-file", "backup.key")
         if updates > 0:
-            first = put_all(secret(random.randrange(OBJECTS_PER_NAMESPACE, count), size) for _ in range(updates))
+            updated = random.sample(range(OBJECTS_PER_NAMESPACE, count), count - OBJECTS_PER_NAMESPACE)
+            first = put_all(secret(number, size) for number in islice(cycle(updated), updates))
         last = put_all(secret(OBJECTS_PER_NAMESPACE + name, size) for name in range(CHANGES))
         wait_for_backup(programs / "netcdctl", "backup", last, "--backup-key-file", "backup.key")
         subprocess.run([programs / "netcdctl", "--endpoints", CLIENT_URL, "snapshot", "save", "netcd.db"], capture_output=True, check=True)

@@ -44,6 +44,26 @@ public sealed class IndexTests : IDisposable
     }
 
     [Fact]
+    public void The_longest_log_of_a_base_takes_few_downloads_at_any_point()
+    {
+        var options = new ArchiveOptions(Url: "");
+        _backup.SegmentsPerDigest = options.SegmentsPerDigest;
+        for (var number = 0; number < options.SegmentsPerBase; number++)
+        {
+            Put([$"{number % 100}"], valueBytes: 10);
+            _backup.AddSegment();
+        }
+
+        foreach (var revision in (long[])[5000, _backup.Store.CurrentRevision])
+        {
+            _backup.Reads.Clear();
+            using var state = _backup.OpenReader().Find(new PointInTime { Revision = revision }, cluster: null);
+            Assert.StartsWith("7 ", Read(state, "7"), StringComparison.Ordinal);
+            Assert.InRange(_backup.Reads.Count, 1, 40);
+        }
+    }
+
+    [Fact]
     public void Smaller_digests_stand_in_for_a_damaged_one()
     {
         foreach (var number in Enumerable.Range(0, 16))
@@ -75,7 +95,10 @@ public sealed class IndexTests : IDisposable
 
         Replace(_backup.Base.PartName(IndexNumbers.Root), _backup.Archive.Read(first.PartName(IndexNumbers.Root)));
 
-        Assert.Contains("The index of", Assert.Throws<ArchiveException>(_backup.Verify).Message, StringComparison.Ordinal);
+        var root = _backup.Base.PartName(IndexNumbers.Root);
+        Assert.Contains($"Delete its object {root}", Assert.Throws<ArchiveException>(_backup.Verify).Message, StringComparison.Ordinal);
+        _backup.Objects.Remove(root);
+        _backup.Verify();
     }
 
     [Fact]
@@ -95,7 +118,9 @@ public sealed class IndexTests : IDisposable
 
         Replace(name, content);
 
-        Assert.Contains("differs from its segments", Assert.Throws<ArchiveException>(_backup.Verify).Message, StringComparison.Ordinal);
+        Assert.Contains($"{name} differs from", Assert.Throws<ArchiveException>(_backup.Verify).Message, StringComparison.Ordinal);
+        _backup.Objects.Remove(name);
+        _backup.Verify();
     }
 
     [Fact]

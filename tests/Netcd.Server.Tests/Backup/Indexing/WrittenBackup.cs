@@ -85,7 +85,7 @@ internal sealed class WrittenBackup : IDisposable
     /// <summary>Uploads the entries that the chain lacks, and the digest that is then due.</summary>
     public void AddSegment()
     {
-        if (_entries.FindAll(entry => entry.Entry.Index > _writer.Chain.Head.Last.Id.Index) is not [_, ..] entries)
+        if (_entries[Sorted.CountWhile(_entries, entry => entry.Entry.Index <= _writer.Chain.Head.Last.Id.Index)..] is not [_, ..] entries)
         {
             return;
         }

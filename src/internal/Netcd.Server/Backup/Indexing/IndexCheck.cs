@@ -26,7 +26,8 @@ internal sealed class IndexCheck(ArchiveStore archive, ArchiveSpan span, BaseNam
         if (IsIntactAnd(() => !HasKeysOf(store)))
         {
             throw new ArchiveException(
-                $"The index of the backup's base {name.ManifestName} differs from the restore at revision {store.CurrentRevision}.");
+                $"The index of the backup's base {name.ManifestName} differs from the restore at revision {store.CurrentRevision}. "
+                    + $"Delete its object {name.PartName(IndexNumbers.Root)}, so that get and diff replay that base.");
         }
     }
 
@@ -37,7 +38,8 @@ internal sealed class IndexCheck(ArchiveStore archive, ArchiveSpan span, BaseNam
         {
             if (IsIntactAnd(() => !FitsSegments(LogDigest.Decode(digest, archive.Read(digest.RootName)))))
             {
-                throw new ArchiveException($"The backup's digest {digest.RootName} differs from its segments.");
+                throw new ArchiveException(
+                    $"The backup's digest {digest.RootName} differs from its segments. Delete it, so that get and diff read those.");
             }
         }
     }

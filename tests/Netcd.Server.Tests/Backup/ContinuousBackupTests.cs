@@ -253,7 +253,7 @@ public sealed class ContinuousBackupTests : IDisposable
     [InlineData(2)]
     public void A_wrong_key_is_told_from_damage_and_from_forgery(int version)
     {
-        var envelope = (Envelope)version;
+        var envelope = (ObjectEnvelope)version;
         var (seal, plain) = (new ObjectSeal(RandomNumberGenerator.GetBytes(32)), new ObjectSeal());
         var stored = seal.Seal("name", "content"u8, envelope).ToArray();
         byte[] forged = [.. stored[..44], (byte)~stored[44], .. stored[45..^32]];

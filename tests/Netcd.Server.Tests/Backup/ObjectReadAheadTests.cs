@@ -63,7 +63,7 @@ public sealed class ObjectReadAheadTests
         public byte[] Read(string name)
         {
             onRead(name);
-            return new ObjectSeal().Seal(name, Encoding.UTF8.GetBytes(name), Envelope.Brotli).ToArray();
+            return new ObjectSeal().Seal(name, Encoding.UTF8.GetBytes(name), ObjectEnvelope.Brotli).ToArray();
         }
 
         public IReadOnlyList<string> List(string folder, string after) => throw new NotSupportedException();

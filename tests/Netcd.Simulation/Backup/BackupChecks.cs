@@ -59,7 +59,7 @@ internal sealed class BackupChecks(BackupSimulation run, SimulationRandom random
     {
         try
         {
-            if (new IndexLookup(store).TryFind(span, moment, static _ => { }) is { } found && (found.Point != point
+            if (new PointLookup(store).TryFind(span, moment, static _ => { }) is { } found && (found.Point != point
                 || !Encode(found.Read(new KeyRange(new byte[1], new byte[1]), seek: null, KeyFilter.All)).SequenceEqual(Encode(keys))))
             {
                 Fail(Rule.WritesRestoreFromOneTimeline, $"the index finds {found.Point} for {moment}, or other keys than at {point}");

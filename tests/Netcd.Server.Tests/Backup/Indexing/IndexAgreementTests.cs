@@ -27,7 +27,7 @@ public sealed class IndexAgreementTests
         {
             var random = new Random(HashSeed(number, round));
             using var backup = new WrittenBackup();
-            var history = new RandomHistory(backup, random, isLarge);
+            var history = new DrawnHistory(backup, random, isLarge);
             history.Write(steps: isLarge ? 120 : 300);
             backup.Verify();
             for (var i = 0; i < (isLarge ? 12 : 60); i++)

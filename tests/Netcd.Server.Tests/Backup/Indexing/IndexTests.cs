@@ -204,5 +204,5 @@ public sealed class IndexTests : IDisposable
     }
 
     private void Replace(string name, byte[] content) =>
-        _backup.Objects[name] = _backup.Archive.Seal(name, content, Envelope.Zstandard).ToArray();
+        _backup.Objects[name] = _backup.Archive.Seal(name, content, ObjectEnvelope.Zstandard).ToArray();
 }

@@ -160,8 +160,8 @@ internal sealed class WrittenBackup : IDisposable
         chain.Base = (name, manifest);
         _heads.Clear(); // A later writer finds at least the head of this base.
 
-        void Add(int number, ReadOnlyMemory<byte> part, Envelope envelope) => Archive.Objects.TryCreate(
-            name.PartName(number), Archive.Seal(name.PartName(number), part.Span, packsParts ? Envelope.Zstandard : envelope));
+        void Add(int number, ReadOnlyMemory<byte> part, ObjectEnvelope envelope) => Archive.Objects.TryCreate(
+            name.PartName(number), Archive.Seal(name.PartName(number), part.Span, packsParts ? ObjectEnvelope.Zstandard : envelope));
     }
 
     private sealed class Bucket(WrittenBackup owner) : IObjectStore

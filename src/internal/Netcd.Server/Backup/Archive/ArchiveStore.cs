@@ -241,10 +241,10 @@ public sealed class ArchiveStore : IDisposable
     internal byte[] Unseal(string name, byte[] stored, bool trustsTag) => _seal.Open(name, stored, trustsTag);
 
     /// <summary>Returns an object as it is stored.</summary>
-    internal ReadOnlyMemory<byte> Seal(string name, ReadOnlySpan<byte> content, Envelope envelope) => _seal.Seal(name, content, envelope);
+    internal ReadOnlyMemory<byte> Seal(string name, ReadOnlySpan<byte> content, ObjectEnvelope envelope) => _seal.Seal(name, content, envelope);
 
     /// <summary>The same for an object that the last release reads too.</summary>
-    internal ReadOnlyMemory<byte> Seal(string name, ReadOnlySpan<byte> content) => Seal(name, content, Envelope.Brotli);
+    internal ReadOnlyMemory<byte> Seal(string name, ReadOnlySpan<byte> content) => Seal(name, content, ObjectEnvelope.Brotli);
 
     internal ReadOnlyMemory<byte> Seal(string name, long bytesHint, Action<BinaryWriter> write) =>
         Seal(name, Encode(bytesHint, write).Span);

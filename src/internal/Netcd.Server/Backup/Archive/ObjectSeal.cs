@@ -68,14 +68,14 @@ internal sealed class ObjectSeal(params byte[][] keys)
     /// <summary>Returns a seal that opens only what it would seal.</summary>
     public ObjectSeal WithoutOldKeys() => new([.. keys.Take(1)]);
 
-    public ReadOnlyMemory<byte> Seal(string name, ReadOnlySpan<byte> content, Envelope envelope)
+    public ReadOnlyMemory<byte> Seal(string name, ReadOnlySpan<byte> content, ObjectEnvelope envelope)
     {
         if (content.Length > IObjectStore.ObjectBytesMax / 2)
         {
             throw new IOException($"{name} is too large for the backup: {content.Length} bytes.");
         }
 
-        var isBrotli = envelope == Envelope.Brotli;
+        var isBrotli = envelope == ObjectEnvelope.Brotli;
         var room = isBrotli
             ? BrotliEncoder.GetMaxCompressedLength(content.Length)
             : (int)ZstandardEncoder.GetMaxCompressedLength(content.Length);
@@ -138,7 +138,7 @@ internal sealed class ObjectSeal(params byte[][] keys)
     {
         var content = GC.AllocateUninitializedArray<byte>(ReadContentBytes(stored));
         int bytes;
-        var isWhole = (Envelope)stored[Magic.Length] == Envelope.Brotli
+        var isWhole = (ObjectEnvelope)stored[Magic.Length] == ObjectEnvelope.Brotli
             ? BrotliDecoder.TryDecompress(body, content, out bytes)
             : ZstandardDecoder.TryDecompress(body, content, out bytes);
         return isWhole && bytes == BinaryPrimitives.ReadInt32LittleEndian(stored.AsSpan(LengthAt))
@@ -149,7 +149,7 @@ internal sealed class ObjectSeal(params byte[][] keys)
     private byte[] Unpack(string name, byte[] stored, int end)
     {
         var header = stored.AsSpan(0, HeaderBytes);
-        if (!header.StartsWith(Magic) || (Envelope)header[Magic.Length] is not (Envelope.Brotli or Envelope.Zstandard))
+        if (!header.StartsWith(Magic) || (ObjectEnvelope)header[Magic.Length] is not (ObjectEnvelope.Brotli or ObjectEnvelope.Zstandard))
         {
             throw Error(name, $"has format version {header[Magic.Length]}, which this program does not know. Upgrade it");
         }

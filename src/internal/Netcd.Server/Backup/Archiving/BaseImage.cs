@@ -28,10 +28,10 @@ internal sealed record BaseImage(
     /// <param name="pace">May slow down the reading of buckets.</param>
     /// <param name="cancellationToken">Ends the reading.</param>
     public BaseManifest WriteParts(
-        Action<int, ReadOnlyMemory<byte>, Envelope> add, Func<IEnumerable<BucketSource>, BucketSource[]> pace,
+        Action<int, ReadOnlyMemory<byte>, ObjectEnvelope> add, Func<IEnumerable<BucketSource>, BucketSource[]> pace,
         CancellationToken cancellationToken)
     {
-        using var index = new BaseIndexWriter((number, content) => add(number, content, Envelope.Zstandard));
+        using var index = new BaseIndexWriter((number, content) => add(number, content, ObjectEnvelope.Zstandard));
         index.AddKeys(Store, Last.Point.Revision, State.Buckets.FirstOrDefault(static bucket => bucket.Name == MvccBuckets.Leases));
         var parts = 0;
         var v2Parts = int.MaxValue;
@@ -43,7 +43,7 @@ internal sealed record BaseImage(
                 index.AddPart(parts, part.Span);
             }
 
-            add(parts++, part, Envelope.Brotli);
+            add(parts++, part, ObjectEnvelope.Brotli);
             bytes += part.Length;
         });
         State.WriteTo(output);

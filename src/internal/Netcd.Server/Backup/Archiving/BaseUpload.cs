@@ -31,7 +31,7 @@ internal sealed class BaseUpload(
     /// <param name="content">Its content.</param>
     /// <param name="envelope">How to compress it.</param>
     /// <param name="isUrgent">Whether a compaction waits for the base's values.</param>
-    public void Add(string name, ReadOnlySpan<byte> content, Envelope envelope, bool isUrgent)
+    public void Add(string name, ReadOnlySpan<byte> content, ObjectEnvelope envelope, bool isUrgent)
     {
         cancellationToken.ThrowIfCancellationRequested();
         var stored = archive.Seal(name, content, envelope);

@@ -33,7 +33,7 @@ internal sealed record LogDigest(IReadOnlyList<SegmentSummary> Segments, IReadOn
         {
             Invariant.Holds(page < DigestName.PagesMax);
             abandoned.ThrowIfCancellationRequested();
-            archive.Objects.TryCreate(name.PageName(page), archive.Seal(name.PageName(page), content.Span, Envelope.Zstandard));
+            archive.Objects.TryCreate(name.PageName(page), archive.Seal(name.PageName(page), content.Span, ObjectEnvelope.Zstandard));
         });
         foreach (var write in digest.Table.ReadFrom(key: []))
         {
@@ -47,6 +47,6 @@ internal sealed record LogDigest(IReadOnlyList<SegmentSummary> Segments, IReadOn
             table.WriteTo(output);
         });
         abandoned.ThrowIfCancellationRequested();
-        archive.Objects.TryCreate(name.RootName, archive.Seal(name.RootName, root.Span, Envelope.Zstandard));
+        archive.Objects.TryCreate(name.RootName, archive.Seal(name.RootName, root.Span, ObjectEnvelope.Zstandard));
     }
 }

@@ -26,14 +26,14 @@ internal sealed class PeriodicPoints(ArchiveStore archive, CancellationToken can
             // An earlier attempt may have left parts, and an immutable bucket may refuse a second upload.
             foreach (var number in Enumerable.Range(0, manifest.Parts).ExceptBy(parts, copy.PartName))
             {
-                Copy(number, Envelope.Brotli);
+                Copy(number, ObjectEnvelope.Brotli);
             }
 
             try
             {
                 foreach (var number in IndexNumbers.ListIndex(archive, newest).ExceptBy(parts, copy.PartName))
                 {
-                    Copy(number, Envelope.Zstandard);
+                    Copy(number, ObjectEnvelope.Zstandard);
                 }
             }
             catch (ArchiveException)
@@ -54,7 +54,7 @@ internal sealed class PeriodicPoints(ArchiveStore archive, CancellationToken can
 
         return isDue ? copy : null;
 
-        void Copy(int number, Envelope envelope)
+        void Copy(int number, ObjectEnvelope envelope)
         {
             cancellationToken.ThrowIfCancellationRequested();
             var part = copy.PartName(number);

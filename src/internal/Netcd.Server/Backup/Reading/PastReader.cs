@@ -14,7 +14,7 @@ public sealed class PastReader(TimelineList timelines, TimelineChoice choice, Sc
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
-    private readonly IndexLookup _index = new(timelines.Archive);
+    private readonly PointLookup _index = new(timelines.Archive);
 
     public Coverage Coverage { get => field ??= Cover(timelines, choice); private set; }
 

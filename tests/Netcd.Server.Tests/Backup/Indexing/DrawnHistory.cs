@@ -12,7 +12,7 @@ namespace Netcd.Server.Tests.Backup.Indexing;
 /// <param name="backup">Gets the writes.</param>
 /// <param name="random">The source of all choices.</param>
 /// <param name="isLarge">Whether keys and values are so long that tables have several pages, and bases several parts.</param>
-internal sealed class RandomHistory(WrittenBackup backup, Random random, bool isLarge)
+internal sealed class DrawnHistory(WrittenBackup backup, Random random, bool isLarge)
 {
     private const int Keys = 24;
     private const int Leases = 3;

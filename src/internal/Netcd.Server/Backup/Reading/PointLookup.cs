@@ -4,7 +4,7 @@ using Netcd.Server.Backup.Indexing;
 namespace Netcd.Server.Backup.Reading;
 
 /// <summary>Finds points in time by the index, for one reader. It keeps the last base, since a comparison needs that again.</summary>
-internal sealed class IndexLookup(ArchiveStore archive)
+internal sealed class PointLookup(ArchiveStore archive)
 {
     /// <summary>Lookups may download this much, and a share of the base. So an attempt adds little to the time of a replay.</summary>
     private const long RoomBytesMin = 64 * 1024 * 1024;

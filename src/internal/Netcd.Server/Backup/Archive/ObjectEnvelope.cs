@@ -1,7 +1,7 @@
 namespace Netcd.Server.Backup.Archive;
 
 /// <summary>The version of an object's envelope, which says how its content is compressed.</summary>
-internal enum Envelope
+internal enum ObjectEnvelope
 {
     /// <summary>For all that netcd 0.10.0 needs after a rollback.</summary>
     Brotli = 1,

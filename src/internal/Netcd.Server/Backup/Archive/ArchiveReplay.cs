@@ -77,7 +77,8 @@ public sealed class ArchiveReplay : IDisposable
     /// <param name="onBase">Gets the size of a base before it is read.</param>
     /// <exception cref="IOException">An object cannot be read or used.</exception>
     public static ArchiveReplay Open(
-        ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, ScratchPlace near, Action<long> onRead, Action<long>? onBase = null)
+        ArchiveStore archive, ArchiveSpan span, PointInTime pointInTime, ScratchPlace near, Action<long> onRead,
+        Action<long>? onBase = null)
     {
         ArchiveReplay? replay = null;
         try

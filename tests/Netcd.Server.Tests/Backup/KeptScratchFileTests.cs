@@ -128,9 +128,12 @@ public sealed partial class KeptScratchFileTests : IDisposable
         {
             var key = Encoding.ASCII.GetBytes($"k{random.Below(1 + ((shape.BaseWrites + shape.LogWrites) / 4))}");
             var value = Encoding.ASCII.GetBytes($"<value {number++}>".PadRight(random.Below(shape.ValueBytesMax), '.'));
-            return compacts ? V3CommandCodec.EncodeCompaction(requestId: 1, revision) : V3CommandCodec.Encode(
-                random.OneIn(9) ? new DeleteRangeRequest(KeyRange.Of(key), WithPrevious: false) : new PutRequest { Key = key, Value = value },
-                V3CommandCodec.HeaderOf(requestId: 1, caller: default, ApplyRules.None));
+            MvccRequest request = random.OneIn(9)
+                ? new DeleteRangeRequest(KeyRange.Of(key), WithPrevious: false)
+                : new PutRequest { Key = key, Value = value };
+            return compacts
+                ? V3CommandCodec.EncodeCompaction(requestId: 1, revision)
+                : V3CommandCodec.Encode(request, V3CommandCodec.HeaderOf(requestId: 1, caller: default, ApplyRules.None));
         }
     }
 

@@ -76,7 +76,7 @@ internal sealed class BackendScan
 
         if (name == BackendSchema.KeyBucket)
         {
-            new BoltTreeWalker(_reader, visit) { OnNode = AddKeyNode, Skips = tree => TryTakeArrived(tree) || TryLoadFromIndex(tree) }.Read(root);
+            new BoltTreeWalker(_reader, visit) { OnNode = AddKeyNode, Skips = TrySkip }.Read(root);
         }
         else
         {
@@ -87,11 +87,11 @@ internal sealed class BackendScan
     private void Walk(NodePlace root, PairVisitor visit) =>
         new BoltTreeWalker(_reader, visit) { OnNode = node => OtherPages.Add((Mark(node.Offset, node.Pages), node.Pages)) }.Read(root);
 
-    private bool TryTakeArrived(BoltSubtree tree)
+    private bool TrySkip(BoltSubtree tree)
     {
         if (_takeArrived?.Invoke(tree.Root) is not { } leaf)
         {
-            return false;
+            return TryLoadFromIndex(tree);
         }
 
         AddLeaf(leaf);

@@ -93,7 +93,7 @@ internal sealed class AgentWorld : IDisposable
 
     public async Task UntilAsync(string what, Func<bool> condition, double seconds = 120)
     {
-        var end = Clock.GetUtcNow() + TimeSpan.FromSeconds(seconds);
+        var (end, foreignPosts) = (Clock.GetUtcNow() + TimeSpan.FromSeconds(seconds), MemberLoop.OfTest.ForeignPosts);
         await MemberLoop.OfTest.WhenIdleAsync();
         while (!condition())
         {
@@ -106,6 +106,8 @@ internal sealed class AgentWorld : IDisposable
             await MemberLoop.OfTest.WhenIdleAsync();
             OnStep?.Invoke();
         }
+
+        Assert.True(MemberLoop.OfTest.ForeignPosts == foreignPosts, "The agent has used the thread pool, which virtual time outruns.");
     }
 
     /// <summary>Reads the spans of each timeline, oldest first.</summary>

@@ -1,6 +1,7 @@
 using Netcd.Disk.Objects;
 using Netcd.Server.Backup.Archive;
 using Netcd.Server.Backup.Archiving;
+using Netcd.Server.Backup.Indexing;
 using Netcd.Server.Backup.Keeping;
 
 namespace Netcd.Server.Tests.Backup.Agent;
@@ -25,7 +26,7 @@ public sealed class LostObjectTests : IDisposable
     public async Task A_base_that_has_lost_a_part_promises_nothing_and_costs_one_new_base()
     {
         var agent = await StartAndWriteAsync(revisions: 2);
-        Lose("parts/", ^1);
+        LoseLastPart();
         Assert.Equal((0, false), ReadIntegrity() is var lost ? (lost.Periods.Count, lost.ReachesEnd) : default);
 
         await _world.UntilAsync("it reports the loss", () => agent.Status.Archive.NeedsBase);
@@ -60,10 +61,10 @@ public sealed class LostObjectTests : IDisposable
     public async Task The_end_of_a_chain_stands_in_for_the_lost_base_of_the_next_and_a_replay_cannot_pass_it()
     {
         await (await StartAndWriteAsync(revisions: 1)).StopAsync(kills: false);
-        var (part, content) = Lose("parts/", ^1);
+        var (part, content) = LoseLastPart();
         await (await StartAndWriteAsync(revisions: 1)).StopAsync(kills: false);
         _world.Objects.Add(part, content);
-        Lose("parts/", ^1);
+        LoseLastPart();
 
         Assert.Equal([(1, 2)], AssertPromisesHold());
         using var archive = ArchiveStore.Open(_world.Options.Archive, _world.Clock);
@@ -126,6 +127,30 @@ public sealed class LostObjectTests : IDisposable
 
         Assert.Equal((0, null), (agent.Status.Archive.Losses, agent.Status.Archive.Damage));
         Assert.Empty(ReadIntegrity().Losses);
+        await agent.StopAsync(kills: false);
+    }
+
+    [Fact]
+    public async Task An_index_and_digests_expire_with_their_base_and_their_loss_is_no_alarm()
+    {
+        _world.Options = _world.Options with
+        {
+            Archive = _world.Options.Archive with { SegmentsPerBase = 5, SegmentsPerDigest = 2, Retention = TimeSpan.FromSeconds(400) },
+        };
+        var agent = await StartAndWriteAsync(revisions: 3);
+        var first = _world.Read(static archive => archive.ListBases()[0]);
+        var digest = _world.Read(archive => DigestName.List(archive, first).First());
+        Assert.True(_world.Objects.Remove(digest.RootName));
+        Assert.True(_world.Objects.Remove(first.PartName(IndexNumbers.Root)));
+        await _world.PassAsync(CheckSeconds);
+
+        Assert.Equal((0, null), (agent.Status.Archive.Losses, agent.Status.Archive.Damage));
+        Assert.Empty(ReadIntegrity().Losses);
+        _world.AssertExact();
+
+        await WriteAsync(agent, revisions: 8);
+        var second = _world.Read(static archive => archive.ListBases().First(name => DigestName.List(archive, name).Any()));
+        await _world.UntilAsync("the base has expired", () => Names(second.PartFolder) is [], seconds: 2000);
         await agent.StopAsync(kills: false);
     }
 
@@ -216,6 +241,9 @@ public sealed class LostObjectTests : IDisposable
     }
 
     private List<string> Names(string folder) => [.. _world.Objects.Keys.Where(name => name.StartsWith(folder, StringComparison.Ordinal))];
+
+    /// <summary>Only the index follows it.</summary>
+    private (string Name, byte[] Content) LoseLastPart() => Lose("parts/", ^2);
 
     private (string Name, byte[] Content) Lose(string folder, Index position)
     {

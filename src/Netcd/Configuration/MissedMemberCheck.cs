@@ -1,3 +1,4 @@
+using Netcd.Disk;
 using Netcd.Flags;
 
 namespace Netcd.Configuration;
@@ -42,7 +43,11 @@ internal static class MissedMemberCheck
         var children = ListChildren(settings.DataDir);
         var named = Path.Combine(settings.DataDir, settings.Name);
         var nested = HasMember(named) ? named : children is [var first, ..] && children.All(HasMember) ? first : null;
-        if (nested is not null && !IsLeftByPackage(nested))
+        if (children.Any(static path => Path.GetFileName(path) == OfflineDataDirectory.StagingName))
+        {
+            yield return $"a restore has not finished, {refusal} (run the restore again; {OfflineDataDirectory.StagingName} is incomplete)";
+        }
+        else if (nested is not null && !IsLeftByPackage(nested))
         {
             yield return $"the member is in {nested}, one level too deep, {refusal} (move {Path.Combine(nested, "member")} into "
                 + $"{settings.DataDir})";

@@ -11,12 +11,18 @@ public sealed class OfflineDataDirectory(IFileSystem fileSystem, DataDirectoryOp
     /// <summary>The file in which a pod keeps the random token of its bootstrap.</summary>
     public const string TokenName = "initial-cluster-token";
 
+    /// <summary>The folder in which a restore or a backup writes a member until that is complete.</summary>
+    public const string StagingName = "netcdctl.part";
+
     /// <summary>The infix, followed by a timestamp, in the names of directories that were moved aside.</summary>
     internal const string MovedAsideInfix = ".before-rejoin-";
 
     private const string AsidePrefix = $"member{MovedAsideInfix}";
 
     private readonly DirectoryLayout _layout = new(fileSystem, options);
+
+    /// <summary>Whether a restore may write into a directory that has this name in it. It deletes what a killed one has left.</summary>
+    public static bool AllowsRestore(string name) => WitnessMarkers.IsMarker(name) || name == StagingName;
 
     /// <summary>Reads the member and cluster IDs from the WAL, or from an unfinished repair. Returns null if neither has them.</summary>
     /// <exception cref="DataDirectoryException">The operating system failed the read.</exception>

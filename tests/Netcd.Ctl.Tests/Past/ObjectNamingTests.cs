@@ -33,6 +33,27 @@ public sealed class ObjectNamingTests(ObjectNamingTests.Rollout past) : IClassFi
         Assert.Equal(names.Select(static name => $"# {name}"), got.Output.Split('\n').Where(static line => line.StartsWith('#')));
     }
 
+    [Theory]
+    [InlineData("archive changes --namespace prdo", "there is no namespace prdo")]
+    [InlineData("archive changes --namespace prod --only deploy/wbe", "there is no deployments/wbe")]
+    [InlineData("archive changes --namespace prod --only deplyo/web", "there is no deplyo/web")]
+    [InlineData("archive changes /regstry/ --namespace prod", "there is no namespace prod")]
+    [InlineData("archive changes deploy/web --namespace prod", "give --only deploy/web")]
+    [InlineData("get secrets --namespace prod", "give --only secrets")]
+    [InlineData("undo deploy/web --namespace prod", "give --only deploy/web")]
+    public async Task A_mistyped_name_does_not_pass_for_an_object_without_a_change(string line, string problem)
+    {
+        var result = await RunAsync(line.Split(' '));
+
+        Assert.Equal((1, ""), (result.ExitCode, result.Output));
+        Assert.Contains(problem, result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_undo_of_a_kind_says_why_it_reverts_nothing() => Assert.Contains(
+        "To revert one, name it", (await SucceedAsync($"undo -A --only deploy --revision {past.Before} --dry-run")).Errors,
+        StringComparison.Ordinal);
+
     [Fact]
     public async Task Routine_changes_are_counted_and_JSON_and_the_flag_have_all()
     {

@@ -181,6 +181,23 @@ public sealed class EtcdSnapshotTests : IDisposable
     }
 
     [Fact]
+    public async Task A_restore_replaces_what_a_killed_one_has_left_but_not_the_files_of_one_that_runs()
+    {
+        var options = new SnapshotRestoreOptions(Unpack("3.5.30")) { DataDir = _directory.Child("new") };
+        var staged = Directory.CreateDirectory($"{options.DataDir}/netcdctl.part/member/wal");
+
+        using (SourceDirectory.Files.TryLockDirectory(options.DataDir))
+        {
+            var refusal = await Assert.ThrowsAsync<CommandException>(() => SnapshotRestore.RunAsync(options, _console));
+            Assert.Contains("another restore", refusal.Message, StringComparison.Ordinal);
+            Assert.True(Directory.Exists(staged.FullName));
+        }
+
+        await SnapshotRestore.RunAsync(options, _console);
+        Assert.Equal(["member"], Directory.GetFileSystemEntries(options.DataDir).Select(Path.GetFileName));
+    }
+
+    [Fact]
     public async Task Verify_checks_a_snapshot_file()
     {
         var file = Unpack("3.6.4");

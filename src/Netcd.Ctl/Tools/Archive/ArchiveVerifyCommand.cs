@@ -82,7 +82,13 @@ internal sealed class ArchiveVerifyCommand(Invocation call, ArchiveSession sessi
     {
         try
         {
-            return (session.Verify(span), null);
+            var writes = session.Verify(span);
+            foreach (var damage in span.Bases.Select(name => ArchiveReplay.FindIndexDamage(session.Store, name)).OfType<string>())
+            {
+                call.Console.Errors.WriteLine($"Warning: {damage} No restore needs it, but get and diff may be slow until the next base.");
+            }
+
+            return (writes, null);
         }
         catch (Exception problem) when (ArchiveCommands.IsDamage(problem))
         {

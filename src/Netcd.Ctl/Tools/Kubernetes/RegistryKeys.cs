@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
+using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Past;
 
@@ -33,8 +34,14 @@ internal sealed class RegistryKeys(string prefix)
     };
 
     /// <summary>Takes a prefix as a user has typed it.</summary>
-    public static RegistryKeys Of(byte[] typed) =>
-        new($"/{ArgumentBytes.Decode(typed).Trim('/')}/".Replace("//", "/", StringComparison.Ordinal));
+    /// <exception cref="CommandException">It names objects as in kubectl.</exception>
+    public static RegistryKeys Of(byte[] typed)
+    {
+        var text = ArgumentBytes.Decode(typed);
+        return text.Split('/') is [var kind, .. { Length: < 2 }] && !text.EndsWith('/') && ResourceNames.FindBuiltIn(kind) is not null
+            ? throw CommandException.Usage(SingleLine.Escape($"the argument is the API server's prefix. For objects, give --only {text}"))
+            : new($"/{text.Trim('/')}/".Replace("//", "/", StringComparison.Ordinal));
+    }
 
     public string PathOf(ObjectKey key) => IsOnOpenShift && key.IsOfOpenShift ? $"/{key}" : $"{prefix}{key}";
 

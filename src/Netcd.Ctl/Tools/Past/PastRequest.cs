@@ -15,7 +15,8 @@ namespace Netcd.Ctl.Tools.Past;
 /// <param name="Point">The end of the source if none is chosen.</param>
 /// <param name="Later">The second point in time of <c>diff</c>.</param>
 /// <param name="Period">That of <c>archive changes</c>.</param>
-internal sealed record PastRequest(Invocation Call, PointInTime Point, PointInTime Later, (DateTimeOffset?, DateTimeOffset?) Period)
+internal sealed record PastRequest(
+    Invocation Call, PointInTime Point, PointInTime Later, (DateTimeOffset? Since, DateTimeOffset? Until) Period)
 {
     private static readonly string[] FlagsOfV3 =
         ["namespace", "all-namespaces", "only", "selector", "manifests", "allow-conflicts", "to-snapshot"];

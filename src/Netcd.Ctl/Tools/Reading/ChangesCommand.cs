@@ -17,7 +17,7 @@ internal static class ChangesCommand
             Arguments = "<prefix>",
             Description = "Kubernetes objects need no prefix. \"via\" names the field manager of a change, and \"by\" the etcd user. "
                 + "It fails if the period goes beyond the end of a stopped backup, or if it finds nothing and the backup lacks a part of "
-                + "the period. With --since, an empty answer waits until the backup has the present.",
+                + "the period, or the objects. With --since, an empty answer waits until the backup has the present.",
             IsEtcdctlCommand = false,
             Flags =
             [
@@ -53,6 +53,11 @@ internal static class ChangesCommand
                 list.Finish();
             }
 
+            if (list.IsEmpty && keys.Objects is not null)
+            {
+                await RequireObjectsAsync(source, keys, until: request.Period.Until);
+            }
+
             foreach (var line in list.IsEmpty ? [$"No such {(request.Api is { } api ? $"v{(int)api} " : "")}key has changed."] : lacks)
             {
                 call.Console.Note(line);
@@ -66,5 +71,15 @@ internal static class ChangesCommand
                 yield return source;
             }
         });
+    }
+
+    /// <summary>A mistyped name must not pass for an object without a change. Such an object exists at the end of the period.</summary>
+    private static async Task RequireObjectsAsync(PastSource source, PastKeys keys, DateTimeOffset? until)
+    {
+        await source.MoveToAsync(new PointInTime { Time = until }, cluster: null);
+        if (keys.FindAbsent((await keys.ReadAsync(source, needsValues: false)).Select(static pair => pair.Key)) is { } absent)
+        {
+            throw CommandException.Usage($"there is no {absent} in that period. {keys.NameAdvice}");
+        }
     }
 }

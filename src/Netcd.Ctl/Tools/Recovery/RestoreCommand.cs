@@ -189,7 +189,7 @@ internal static class RestoreCommand
 
     private static void RequireEmpty(DataDirectoryOptions target)
     {
-        if (!Directory.Exists(target.Path) || SourceDirectory.Files.List(target.Path).All(WitnessMarkers.IsMarker))
+        if (!Directory.Exists(target.Path) || SourceDirectory.Files.List(target.Path).All(OfflineDataDirectory.AllowsRestore))
         {
             return;
         }

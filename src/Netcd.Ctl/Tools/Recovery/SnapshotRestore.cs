@@ -59,7 +59,7 @@ internal static class SnapshotRestore
     private static DataDirectoryOptions TargetOf(SnapshotRestoreOptions options)
     {
         var path = options.DataDir.Length > 0 ? options.DataDir : $"{options.Name}.etcd";
-        if (File.Exists(path) || (Directory.Exists(path) && !SourceDirectory.Files.List(path).All(WitnessMarkers.IsMarker)))
+        if (File.Exists(path) || (Directory.Exists(path) && !SourceDirectory.Files.List(path).All(OfflineDataDirectory.AllowsRestore)))
         {
             throw V3Exit.Fail($"data-dir {GoQuote.Quote(Encoding.UTF8.GetBytes(path))} not empty or could not be read");
         }

@@ -9,9 +9,10 @@ internal sealed class StagedDirectory(DataDirectoryOptions target) : IDisposable
 {
     private const string Member = "member";
 
-    private readonly string _staging = Path.Combine(target.Path, "netcdctl.part");
+    private readonly string _staging = Path.Combine(target.Path, OfflineDataDirectory.StagingName);
     private readonly bool _isNew = !Directory.Exists(target.Path);
     private readonly bool _isWalNew = !Directory.Exists(target.WalPath);
+    private IDisposable? _lock;
     private bool _isPrepared;
 
     /// <summary>Creates the directory, and returns where to write.</summary>
@@ -27,6 +28,8 @@ internal sealed class StagedDirectory(DataDirectoryOptions target) : IDisposable
             throw;
         }
 
+        _lock = DataCopy.Files.TryLockDirectory(target.Path)
+            ?? throw new DataDirectoryException(target.Path, "is being written by another restore or backup", "Wait until that has ended.");
         DeleteStaging(); // That of a run that was killed.
         _isPrepared = true;
         var wal = Path.Combine(Path.GetFullPath(target.Path), Member, "wal");
@@ -56,6 +59,7 @@ internal sealed class StagedDirectory(DataDirectoryOptions target) : IDisposable
     /// <summary>Removes what was written, unless it is published.</summary>
     public void Dispose()
     {
+        using var held = _lock;
         if (!_isPrepared)
         {
             return;

@@ -84,6 +84,20 @@ public sealed class IndexTests : IDisposable
     }
 
     [Fact]
+    public void A_damaged_index_is_named_and_fails_no_verification()
+    {
+        Put(["a"], valueBytes: 2000);
+        _backup.AddBase();
+        var root = _backup.Base.PartName(IndexNumbers.Root);
+        Assert.Null(ArchiveReplay.FindIndexDamage(_backup.Archive, _backup.Base));
+
+        _backup.Objects[root][^1] ^= 1;
+
+        Assert.Contains($"{root} is damaged", ArchiveReplay.FindIndexDamage(_backup.Archive, _backup.Base), StringComparison.Ordinal);
+        _backup.Verify();
+    }
+
+    [Fact]
     public void A_verification_finds_an_index_of_other_keys()
     {
         Put(["a"], valueBytes: 2000);

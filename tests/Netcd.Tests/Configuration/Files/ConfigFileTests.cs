@@ -33,6 +33,20 @@ public sealed class ConfigFileTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public void No_empty_cluster_starts_where_a_restore_was_killed(bool hasWrittenWal)
+    {
+        var staging = Directory.CreateDirectory(_directory.Child("data/netcdctl.part")).FullName;
+
+        var outcome = CommandLine.Read(
+            ["--data-dir", _directory.Child("data")], new Dictionary<string, string>(),
+            memberExists: settings => hasWrittenWal && settings.DataDir == staging);
+
+        Assert.Contains("run the restore again", Assert.IsType<CommandLine.Invalid>(outcome).Problems.Single(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
     public void Only_a_restored_member_in_the_directory_of_the_package_was_meant(bool isRestored)
     {
         var member = _directory.Child("var/lib/etcd/default");

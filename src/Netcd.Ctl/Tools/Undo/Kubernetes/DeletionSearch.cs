@@ -105,6 +105,7 @@ internal sealed class DeletionSearch(PastSource source, Registry registry, Objec
         (false, ObjectKey.Namespaces) => $"{source.Name} has no deletion of {registry.Prefix}{key} since {source.Oldest}. Check the name "
             + "and the API server's --etcd-prefix",
         _ => $"{source.Name} has no deletion of {Describe(key)} since {source.Oldest}. Check the kind and the name against "
-            + $"\"netcdctl archive changes {(space.Name == "" ? "--all-namespaces" : $"--namespace {space.Name}")}\"",
+            + $"\"netcdctl archive changes {(space.Name == "" ? "--all-namespaces" : $"--namespace {space.Name}")}\""
+            + (source is BackupSource { IsCurrent: true } ? ". If it was deleted just now, repeat the command" : ""),
     } + source.OtherSources);
 }

@@ -58,6 +58,12 @@ internal sealed class ObjectUndo(Invocation call, UndoContext context, ObjectSel
             pause.Announce();
         }
 
+        if (selection.Named is null && !IsWholeNamespace
+            && !objects.Exists(static one => one.State is UndoState.Create or UndoState.Update))
+        {
+            checks.Note("Note: a kind or a selector brings back only deleted objects. To revert one, name it, as in --only deploy/web.");
+        }
+
         return _report.Finish(objects, isRestartDue: needsRestart && !pause.RestartsAll);
     }
 

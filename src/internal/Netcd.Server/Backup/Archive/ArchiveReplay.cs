@@ -168,6 +168,9 @@ public sealed class ArchiveReplay : IDisposable
         return writes;
     }
 
+    /// <inheritdoc cref="IndexCheck.FindDamage"/>
+    public static string? FindIndexDamage(ArchiveStore archive, BaseName name) => IndexCheck.FindDamage(archive, name);
+
     /// <summary>
     /// Applies the next write, unless the stores have reached the point in time. Returns false then, and at the end of the span.
     /// </summary>

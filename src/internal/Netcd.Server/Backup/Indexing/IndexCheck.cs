@@ -12,6 +12,22 @@ internal sealed class IndexCheck(ArchiveStore archive, ArchiveSpan span, BaseNam
 
     private readonly Dictionary<(uint, ulong, ulong), (SegmentSummary Summary, long Sum)> _segments = [];
 
+    /// <summary>Reads each object of a base's index and digests, and returns why one cannot be used; null if all can.</summary>
+    public static string? FindDamage(ArchiveStore archive, BaseName name)
+    {
+        try
+        {
+            var objects = archive.Objects.Scan(name.PartFolder, after: name.PartName(IndexNumbers.Root - 1)).ToList();
+            using var ahead = new ObjectReadAhead(archive, objects);
+            objects.ForEach(listed => ahead.Read(listed.Name));
+            return null;
+        }
+        catch (ArchiveException failure)
+        {
+            return failure.Message;
+        }
+    }
+
     /// <summary>Takes note of a segment that the replay has read.</summary>
     public void Add(LogSegmentName segmentName, LogSegment segment)
     {

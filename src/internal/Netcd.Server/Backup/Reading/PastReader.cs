@@ -72,7 +72,7 @@ public sealed class PastReader(TimelineList timelines, TimelineChoice choice, Sc
         if (count == 0 && hasEnd && period is (not null, null) && !Coverage.ListLacks(since, until).Any())
         {
             var listed = Coverage.End.Id;
-            hasEnd = WaitFor(now, cluster: null);
+            hasEnd = WaitFor(now.AddMilliseconds(ClockRun.ToleranceMs), cluster: null); // The change may be a moment old.
             count = Coverage.End.Id == listed ? 0 : List();
         }
 

@@ -15,6 +15,26 @@ public abstract class AdviceTests(AdviceSetup setup) : IDisposable
     }
 
     [Fact]
+    public async Task A_killed_restore_is_repeated()
+    {
+        await _cluster.BootstrapAsync(["n1"]);
+        await _cluster.AwaitBackupAsync();
+        _cluster.Kill("n1");
+        var (output, restored) = (_cluster.PathOf("new"), _cluster.PathOf("new/n1"));
+        var restore = $"restore --backup-url {_cluster.Backup} --initial-cluster {_cluster.ListOf("n1")} --output-dir {output}";
+        await _cluster.SucceedAsync("n1", restore);
+        Directory.Move($"{restored}/member", $"{Directory.CreateDirectory($"{restored}/netcdctl.part").FullName}/member");
+
+        _cluster.StartOn(restored);
+        await _cluster.AwaitLogAsync("n1", "a restore has not finished.*run the restore again");
+        Directory.Move(_cluster.DataOf("n1"), restored);
+        await _cluster.SucceedAsync("n1", restore);
+        _cluster.StartOn(restored);
+
+        await _cluster.AssertKeysAndUsersAsync("n1");
+    }
+
+    [Fact]
     public async Task A_lost_member_is_restored()
     {
         await _cluster.BootstrapAsync(["n1"]);

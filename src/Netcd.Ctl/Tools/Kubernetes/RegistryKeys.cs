@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
-using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Past;
 

@@ -6,7 +6,7 @@ namespace Netcd.Transport.Outbound;
 /// <remarks>One thread writes, and another may call <see cref="TrickleAsync"/> meanwhile.</remarks>
 internal sealed class StreamBufferWriter(Stream stream, CancellationToken cancellationToken) : IBufferWriter<byte>, IDisposable
 {
-    private const int BufferBytes = 256 * 1024;
+    private const int BufferBytes = 64 * 1024;
 
     /// <summary>A full buffer keeps its last bytes for <see cref="TrickleAsync"/>.</summary>
     private const int ReserveBytes = 1024;

@@ -23,7 +23,9 @@ public sealed class OtherKeysTests
         // The etcd that is asked rejects a transaction with a future range, while the other members apply its put.
         Assert.Null(await odd.TryCallAsync(
             "kv/txn", """{"success":[{"request_range":{"key":"aw==","revision":99}},{"request_put":{"key":"eA=="}}]}"""));
-        await sound.PutV3Async("k", "at different revisions");
+
+        // Only its own next write stores that it has passed the transaction. Otherwise netcd would replay that, and not differ.
+        await odd.PutV3Async("k", "at different revisions");
         await odd.StopAsync();
         odd.LaunchAs(TestServers.Netcd);
 
@@ -35,8 +37,9 @@ public sealed class OtherKeysTests
         await AssertLockedOutAsync();
 
         var doctor = await ChildProcess.RunAsync(
-            TestServers.Netcdctl, ["--endpoints", sound.Options.ClientUrl, "doctor"], new Dictionary<string, string>());
-        Assert.Contains("NetcdKeysDiffer", doctor.Output, StringComparison.OrdinalIgnoreCase);
+            TestServers.Netcdctl, ["--endpoints", sound.Options.ClientUrl, "doctor", "--dial-timeout=30s", "--command-timeout=60s"],
+            new Dictionary<string, string>());
+        Assert.True(doctor.Output.Contains("NetcdKeysDiffer", StringComparison.OrdinalIgnoreCase), $"{doctor}");
 
         // It still votes.
         await cluster.Members[1].KillAsync();

@@ -40,6 +40,22 @@ public sealed class AgentTrustTests : IDisposable
     }
 
     [Fact]
+    public async Task A_list_of_changes_is_not_empty_for_a_change_just_after_the_end_of_the_backup()
+    {
+        await _world.StartAndCatchUpAsync();
+        var since = _world.Clock.GetUtcNow().AddSeconds(5);
+        await _world.UntilAsync("a heartbeat", () => _world.Read(archive => ReaderOf(archive).Coverage.End.Time) > since);
+        Etcd.Put("key", "new");
+
+        var refusal = Assert.Throws<ArchiveException>(() => _world.Read(archive =>
+            ReaderOf(archive).ListChanges(new(new byte[1], End: new byte[1]), v2Key: null, (since, null), static _ => true)));
+
+        Assert.Contains("lacks the changes after", refusal.Message, StringComparison.Ordinal);
+
+        PastReader ReaderOf(ArchiveStore archive) => new(new(archive), new TimelineChoice.TheOnlyOne(Own: null), _world.PathOf("scratch"));
+    }
+
+    [Fact]
     public async Task The_agent_stays_with_its_cluster_and_returns_to_it_after_a_long_absence()
     {
         var stranger = new FakeEtcd(_world.Clock) { Cluster = 0xc2, Endpoint = "http://stranger:2379", IsDown = true };

@@ -72,8 +72,7 @@ internal sealed class SnapshotSource(string path, bool skipsHashCheck, IFileSyst
         ReportDamage(() =>
         {
             Oldest = PastPoint.Of(Math.Max(1, StoredBuckets.Load(_file.Database.Buckets, [MvccBuckets.Meta]).CompactedRevision));
-            var last = _file.Database.FindLastKey(MvccBuckets.Keys);
-            LastRevision = Math.Max(Oldest.Revision, last is null ? 0 : StoredChange.RevisionOf(last));
+            LastRevision = Math.Max(Oldest.Revision, StoredBuckets.ReadRevision(_file.Database.Buckets));
         });
 
         void CheckHash()

@@ -50,9 +50,6 @@ public sealed class BoltFile
     /// <summary>All buckets in order, exactly as stored.</summary>
     public IReadOnlyList<BucketSource> Buckets { get; }
 
-    /// <inheritdoc cref="BoltReader.FindLastKey"/>
-    public byte[]? FindLastKey(string bucket) => _reader.FindLastKey(bucket);
-
     /// <inheritdoc cref="BoltReader.ReadSlice"/>
     public bool ReadSlice(string bucket, byte[] after, long bytes, PairVisitor visit) => _reader.ReadSlice(bucket, after, bytes, visit);
 

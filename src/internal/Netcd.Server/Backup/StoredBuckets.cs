@@ -24,7 +24,8 @@ public static class StoredBuckets
         return loader.Finish();
     }
 
-    internal static long ReadRevision(IReadOnlyList<BucketSource> buckets)
+    /// <summary>Returns the store's current revision.</summary>
+    public static long ReadRevision(IReadOnlyList<BucketSource> buckets)
     {
         var revision = Load(buckets, [MvccBuckets.Meta]).CurrentRevision;
         foreach (var keys in buckets.Where(static bucket => bucket.Name == MvccBuckets.Keys))

@@ -35,7 +35,7 @@ internal sealed class ModelBackend : IDisposable
     public long StepBytesMax { get; set; } = long.MaxValue;
 
     public static BackendStore Open(MemoryFileSystem disk) =>
-        BackendStore.Open(disk.Open(Path, FileOpenMode.Edit), [], static (_, _, _) => { });
+        new(disk.Open(Path, FileOpenMode.Edit), [], static (_, _, _) => { }, index: null);
 
     public void Append(int revisions, Func<Random, int> valueBytes)
     {

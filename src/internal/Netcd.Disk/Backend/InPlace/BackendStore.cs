@@ -60,10 +60,6 @@ public sealed class BackendStore : IDisposable
             scan.Meta, keys, scan.Summary.Index ?? 0, keys.LastMain, scan.Summary.FinishedCompaction, _allocator.UsedPages, file.Length);
     }
 
-    /// <summary>Opens a file outside a data directory, and owns it from then on.</summary>
-    /// <exception cref="DataDirectoryException">The file is truncated or corrupt.</exception>
-    public static BackendStore Open(IFile file, IEnumerable<string> buckets, BucketVisitor visit) => new(file, buckets, visit, index: null);
-
     /// <summary>The last entry that the file includes.</summary>
     public ulong Index => _current.Index;
 

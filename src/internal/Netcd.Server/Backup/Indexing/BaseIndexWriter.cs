@@ -13,8 +13,8 @@ internal sealed class BaseIndexWriter(Action<int, ReadOnlyMemory<byte>> add) : I
 {
     private const long PageBytes = 1024 * 1024;
 
-    /// <summary>Each read also counts the later keys, which costs a pass over the writes since the base. So the reads grow.</summary>
-    private const int KeysPerReadMin = 500, KeysPerReadMax = 64_000;
+    /// <summary>The range's limit doubles with each page, since every range also scans the later revisions for its count.</summary>
+    private const int RangeLimitMin = 500, RangeLimitMax = 64_000;
 
     private readonly KeyTableWriter _table = new(PageBytes, writer: 0, (page, content) => add(IndexNumbers.PageOf(page), content));
     private readonly List<(int Number, RevisionKey First)> _parts = [];
@@ -23,7 +23,7 @@ internal sealed class BaseIndexWriter(Action<int, ReadOnlyMemory<byte>> add) : I
     /// <summary>Lists a store's keys at a revision, in order. If that is compacted meanwhile, the list ends with a null.</summary>
     public static IEnumerable<IndexedKey?> ListKeys(MvccReader store, long revision)
     {
-        for (var (start, limit) = ((byte[])[0], KeysPerReadMin); ; limit = Math.Min(2 * limit, KeysPerReadMax))
+        for (var (start, limit) = ((byte[])[0], RangeLimitMin); ; limit = Math.Min(2 * limit, RangeLimitMax))
         {
             var request = new RangeRequest(new KeyRange(start, End: new byte[1])) { Limit = limit, Revision = revision };
             if (store.Range(request) is not V3Result.Found page)

@@ -82,7 +82,18 @@ internal static class Program
     }
 
     /// <summary>Returns the table of the v2 commands and netcdctl's own.</summary>
-    internal static Command[] V2Commands(string name) => [.. Commands, CompletionCommand.ForV2(() => AllCommands(name))];
+    /// <param name="name">The name that the program was invoked as.</param>
+    /// <param name="verbs">The API whose subcommands a shell completes.</param>
+    internal static Command V2Table(string name, EtcdApi verbs) =>
+        new(name, "") { Subcommands = [.. Commands, CompletionCommand.ForV2(() => AllCommands(name, verbs))] };
+
+    /// <summary>Merges both tables.</summary>
+    /// <inheritdoc cref="V2Table" path="/param"/>
+    internal static Command AllCommands(string name, EtcdApi? verbs) => CompletionCommand.Merge(
+        new Command(name, "") { Flags = GlobalFlags.All, ExtraFlags = GlobalFlags.Extra, Subcommands = Commands },
+        V3Commands.Etcdctl(name, () => AllCommands(name, verbs)),
+        inherited: [],
+        verbs);
 
     private static async Task<int> DispatchAsync(
         string name, IReadOnlyList<string> arguments, Terminal console, IReadOnlyDictionary<string, string> variables)
@@ -92,19 +103,27 @@ internal static class Program
             return await new V3CommandLineTool(V3Commands.Etcdutl()).RunAsync(arguments, console, variables);
         }
 
-        var v2 = V2Commands(name);
-        var map = name == "netcdctl" ? new CommandMap(v2) : null;
-        var v3 = V3Commands.Etcdctl(name, () => AllCommands(name));
-        (var command, var isV3, arguments, var api) = await new ApiSelector(v2, v3).SelectAsync(arguments, console, variables);
-        if (isV3)
+        var verbs = variables.GetValueOrDefault("ETCDCTL_API") == "2" ? EtcdApi.V2 : EtcdApi.V3;
+        var (v2, v3) = (V2Table(name, verbs), V3Commands.Etcdctl(name, () => AllCommands(name, verbs)));
+        var map = new CommandMap(() => AllCommands(name, verbs: null));
+        var selected = await new ApiSelector(v2.Subcommands, v3).SelectAsync(arguments, console, variables);
+        if (selected.IsV3)
         {
-            return await new V3CommandLineTool(v3) { Map = map, Api = api }.RunAsync(arguments, console, variables);
+            var tool = new V3CommandLineTool(v3) { Map = name == "netcdctl" ? map : null, Selected = selected };
+            return await tool.RunAsync(selected.Arguments, console, variables);
         }
 
-        var isOwn = command is { IsEtcdctlCommand: false };
+        var isOwn = selected.V2Command is { IsEtcdctlCommand: false };
+        if (name == "etcdctl" && !isOwn)
+        {
+            var version = ReleaseStamp.Read()?.ForClients.ToString() ?? EtcdctlVersion;
+            return await new CommandLineTool(name, version, v2.Subcommands, GlobalFlags.All, GlobalFlags.Extra)
+                .RunAsync(selected.Arguments, console, variables);
+        }
+
         if (isOwn)
         {
-            Credentials.RejectToken(arguments);
+            Credentials.RejectToken(selected.Arguments);
         }
 
         if (isOwn && variables.TryGetValue("ETCDCTL_USER", out var user) && !variables.ContainsKey("ETCDCTL_USERNAME"))
@@ -112,23 +131,8 @@ internal static class Program
             variables = new Dictionary<string, string>(variables) { ["ETCDCTL_USERNAME"] = user };
         }
 
-        var version = name == "etcdctl"
-            ? ReleaseStamp.Read()?.ForClients.ToString() ?? EtcdctlVersion
-            : typeof(Program).Assembly.GetName().Version?.ToString(fieldCount: 3) ?? "";
-        var tool = new CommandLineTool(name, version, v2, GlobalFlags.All, GlobalFlags.Extra)
-        {
-            Aliases = isOwn ? FlagAliases.OfOwnCommands : ParsedFlags.NoAliases,
-            Map = map,
-            Api = api,
-        };
-        return await tool.RunAsync(arguments, console, variables);
+        return await new OwnCommandLineTool(v2, map).RunAsync(selected, console, variables);
     }
-
-    /// <summary>Merges both tables for shell completion.</summary>
-    private static Command AllCommands(string name) => CompletionCommand.Merge(
-        new Command(name, "") { Flags = GlobalFlags.All, ExtraFlags = GlobalFlags.Extra, Subcommands = Commands },
-        V3Commands.Etcdctl(name, () => AllCommands(name)),
-        inherited: []);
 
     private static Dictionary<string, string> Variables() =>
         Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().ToDictionary(

@@ -50,7 +50,10 @@ internal sealed class ClusterConnection : IDisposable
                     endpoint,
                     response.StatusCode,
                     HeadersOf(response),
-                    await ReadBodyAsync(response.Content, timeout, call).ConfigureAwait(false));
+                    await ReadBodyAsync(response.Content, timeout, call).ConfigureAwait(false))
+                {
+                    ContentLength = request.Method == HttpMethod.Head ? response.Content.Headers.ContentLength : null,
+                };
                 if (reply.Status >= HttpStatusCode.InternalServerError)
                 {
                     Members.OnServerError();

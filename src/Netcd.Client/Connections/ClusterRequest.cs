@@ -1,7 +1,7 @@
 namespace Netcd.Client.Connections;
 
 /// <summary>An HTTP request that can be sent to any member.</summary>
-/// <param name="Method">GET, PUT, POST or DELETE.</param>
+/// <param name="Method">GET, HEAD, PUT, POST or DELETE.</param>
 /// <param name="Target">The escaped path and query.</param>
 internal sealed record ClusterRequest(HttpMethod Method, string Target)
 {
@@ -14,7 +14,7 @@ internal sealed record ClusterRequest(HttpMethod Method, string Target)
     /// connection closes before the response, and a repeated DELETE fails with "key not found".
     /// </remarks>
     public ReadOnlyMemory<byte>? Content { get; init; } =
-        Method == HttpMethod.Get ? default(ReadOnlyMemory<byte>?) : ReadOnlyMemory<byte>.Empty;
+        Method == HttpMethod.Get || Method == HttpMethod.Head ? default(ReadOnlyMemory<byte>?) : ReadOnlyMemory<byte>.Empty;
 
     public string ContentType { get; init; } = Form;
 
@@ -24,5 +24,5 @@ internal sealed record ClusterRequest(HttpMethod Method, string Target)
     /// <summary>Whether it writes a key that the client keeps alive. Such a write ends when the client leaves the member.</summary>
     public bool IsHarmlessIfLate { get; init; }
 
-    public bool IsWrite => Method != HttpMethod.Get;
+    public bool IsWrite => Method != HttpMethod.Get && Method != HttpMethod.Head;
 }

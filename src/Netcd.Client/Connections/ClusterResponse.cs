@@ -12,6 +12,9 @@ internal sealed class ClusterResponse(Uri endpoint, HttpStatusCode status, IRead
 
     public byte[] Body { get; } = body;
 
+    /// <summary>The length of the body that a HEAD request has left out. Null if the response does not say.</summary>
+    public long? ContentLength { get; init; }
+
     public bool IsSuccess => (int)Status is >= 200 and < 300;
 
     /// <summary>The store index; 0 if the response has none.</summary>

@@ -11,6 +11,9 @@ namespace Netcd.Client.Keys;
 /// </remarks>
 public sealed class KeysClient
 {
+    /// <summary>Beside the directory's name, the listing of an empty directory is far shorter.</summary>
+    private const int EmptyListingBytesMax = 1024;
+
     private readonly ClusterConnection _cluster;
     private readonly NetcdClientOptions _options;
 
@@ -46,6 +49,32 @@ public sealed class KeysClient
         {
             return null;
         }
+    }
+
+    /// <summary>Returns whether a path is a key, or a directory that lists anything. It downloads no long listing or value.</summary>
+    public async Task<bool> HasKeysAsync(string path, CancellationToken cancellationToken = default)
+    {
+        var head = await HeadAsync("").ConfigureAwait(false);
+
+        // A member omits the length of a long response. A proxy may omit all lengths, also that of the short error for a bad option.
+        if (head is { IsSuccess: true, HasStoreIndex: true } && (head.ContentLength is { } length
+            ? length > EmptyListingBytesMax + (2 * TargetOf(path).Length)
+            : TargetOf(path).Length < EmptyListingBytesMax / 2 && (await HeadAsync("?sorted=x").ConfigureAwait(false)).ContentLength > 0))
+        {
+            return true;
+        }
+
+        try
+        {
+            return (await GetAsync(path, cancellationToken).ConfigureAwait(false)).Node is { IsDirectory: false } or { Nodes.Count: > 0 };
+        }
+        catch (NetcdException refusal) when (refusal.ErrorCode is NetcdErrorCode.KeyNotFound or NetcdErrorCode.NotADirectory)
+        {
+            return false;
+        }
+
+        Task<ClusterResponse> HeadAsync(string query) =>
+            _cluster.SendAsync(new ClusterRequest(HttpMethod.Head, TargetOf(path) + query) { IsLocalRead = true }, cancellationToken);
     }
 
     /// <summary>Creates a key or replaces its value.</summary>

@@ -1,17 +1,24 @@
+using System.Text.RegularExpressions;
 using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.CommandLine;
 
 /// <summary>A command, or a group of subcommands such as <c>member</c>.</summary>
-internal sealed record Command(string Name, string Usage)
+internal sealed partial record Command(string Name, string Usage)
 {
     /// <summary>The arguments as shown in the help, such as <c>&lt;key&gt; &lt;value&gt;</c>.</summary>
     public string Arguments { get; init; } = "";
 
-    /// <summary>The maximum number of arguments. etcdctl ignores extra arguments, so the commands shared with it do too.</summary>
-    public int ArgumentsMax => IsEtcdctlCommand || Arguments.EndsWith("...]", StringComparison.Ordinal)
+    /// <summary>The most arguments that <see cref="Arguments"/> shows, before a <c>--</c> that begins a program.</summary>
+    public int ArgumentsMax => Arguments.Split("[--]")[0] is var own && own.Contains("...", StringComparison.Ordinal)
         ? int.MaxValue
-        : Arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length;
+        : Placeholder().Count(own.Split('(')[0]);
+
+    /// <summary>Returns what to do about a surplus argument, if the likely mistake is known. It has no full stop.</summary>
+    public Func<string, string?>? SurplusAdvice { get; init; }
+
+    /// <summary>The output formats of one of netcdctl's own commands.</summary>
+    public IReadOnlyList<string> Formats { get; init; } = ["simple", "json"];
 
     public string Description { get; init; } = "";
 
@@ -54,4 +61,7 @@ internal sealed record Command(string Name, string Usage)
 
     /// <summary>Returns whether a word on the command line names this command.</summary>
     public bool Matches(string word) => word == Name || (Name == "help" && word == "h");
+
+    [GeneratedRegex(@"<[^>]*>|\[(?!options\])[^\]]*\]")]
+    private static partial Regex Placeholder();
 }

@@ -21,8 +21,13 @@ internal sealed record CommandFlag(FlagKind Kind, string Names, string Usage, st
     /// <summary>Whether it is a flag of a v3 command that no etcdctl has. The help of etcdctl omits it too.</summary>
     public bool IsOfNetcd { get; init; }
 
-    /// <summary>Whether shells do not offer it, so that a prefix still completes to an older flag.</summary>
-    public bool SkipsCompletion { get; init; }
+    /// <summary>The name that other commands have for the same idea. <see cref="ParsedFlags.IsOwnGrammar"/> accepts it too.</summary>
+    public string? AlsoCalled { get; init; }
+
+    /// <summary>What a number counts, if that is time. <see cref="ParsedFlags.IsOwnGrammar"/> then accepts a duration too.</summary>
+    public TimeSpan? Unit { get; init; }
 
     public IReadOnlyList<string> AllNames { get; } = Names.Split(", ");
+
+    public static string WithDashes(string name) => (name.Length == 1 ? "-" : "--") + name;
 }

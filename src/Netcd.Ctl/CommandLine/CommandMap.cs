@@ -3,36 +3,83 @@ using System.Text;
 namespace Netcd.Ctl.CommandLine;
 
 /// <summary>The help of netcdctl under its own name: the commands of both tables by task, with examples of its own.</summary>
-/// <param name="commands">netcdctl's own commands are among these, and bring their summaries.</param>
-internal sealed class CommandMap(IReadOnlyList<Command> commands)
+/// <param name="program">Returns the commands of both tables. netcdctl's own bring their summaries.</param>
+internal sealed class CommandMap(Func<Command> program)
 {
+    /// <summary>The topic of the help that lists every command.</summary>
+    public const string All = "all";
+
     private const int NameWidth = 16;
+    private const string V2Task = "Use the v2 API";
+
+    private const string Heading = """
+        netcdctl - the command line for clusters of netcd and etcd
+
+        USAGE:
+           netcdctl COMMAND [arguments] [options]
+
+        """;
+
+    private const string ApiRule = """
+
+        * Both APIs have this command, each with its own keys and users. It uses the one that --api or ETCDCTL_API
+          names, or else the one in which the cluster has keys or users, or else v3.
+
+
+        """;
+
+    private const string FurtherHelp = """
+
+        MORE HELP:
+           netcdctl help COMMAND   its arguments, flags and examples
+           netcdctl help all       all commands and global options
+           netcdctl help --api 2   the commands of the v2 API, such as set and mkdir
+
+        """;
+
+    public static string Version => typeof(CommandMap).Assembly.GetName().Version?.ToString(fieldCount: 3) ?? "";
 
     /// <summary>A summary replaces that of etcdctl, which often says only "Lease related commands".</summary>
     public static IReadOnlyList<(string Task, Row[] Rows)> Groups { get; } =
     [
         ("Read and write keys",
         [
-            new("put", "write a key"),
-            new("get", "read a key or a range *"),
-            new("del", "delete a key or a range"),
+            new("get", "read a key or a range *") { IsCommon = true },
+            new("put", "write a key, with --ttl for a limited time") { IsCommon = true },
+            new("ls", "list the keys below a path, also as a tree *") { IsCommon = true },
+            new("del", "delete a key or a range") { IsCommon = true },
+            new("watch", "print changes as they happen *") { IsCommon = true },
+            new("edit") { IsCommon = true },
             new("txn", "compare, then write, in one step"),
-            new("watch", "print changes as they happen *"),
             new("lease", "grant, renew and revoke leases, which delete their keys when they expire"),
-            new("lock", "hold a lock"),
+            new("lock", "hold a lock") { IsCommon = true },
             new("elect", "campaign in an election, or observe it"),
-            new("edit"),
         ]),
-        ("Secure a cluster",
+        ("See and undo changes of keys or Kubernetes objects", [new("diff") { IsCommon = true }, new("undo") { IsCommon = true }]),
+        ("Back up and restore",
         [
-            new("cert"),
-            new("auth", "turn authentication on or off *"),
-            new("user", "manage users and their roles *"),
+            new("archive", "the continuous backup: its status, the changes in it, kept points") { IsCommon = true },
+            new("restore") { IsCommon = true },
+            new("snapshot", "save the v3 data to a file, inspect it, or restore one member from it") { IsCommon = true },
+            new("backup", "copy the data directory of a member, also while it runs"),
+        ]),
+        ("Find out what is wrong",
+        [
+            new("doctor") { IsCommon = true },
+            new("endpoint", "show the health *, status or hash of each member") { IsCommon = true },
+            new("top") { IsCommon = true },
+            new("du") { IsCommon = true },
+            new("scrub"),
+            new("bench"),
+            new("check", "measure throughput or memory under etcd's standard loads"),
+        ]),
+        ("Run and secure a cluster",
+        [
+            new("member", "list, add, promote, update and remove members *") { IsCommon = true },
+            new("cert") { IsCommon = true },
+            new("user", "manage users and their roles *") { IsCommon = true },
             new("role", "manage roles and their permissions *"),
-        ]),
-        ("Run a cluster",
-        [
-            new("member", "list, add, promote, update and remove members *"),
+            new("auth", "turn authentication on or off *"),
             new("move-leader", "make another member the leader"),
             new("compaction", "discard the old revisions before a revision"),
             new("alarm", "list and disarm alarms, such as NOSPACE"),
@@ -40,41 +87,21 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
             new("downgrade", "lower the cluster version: downgrade validate, then downgrade enable"),
             new("trial"),
         ]),
-        ("Find out what is wrong",
-        [
-            new("doctor"),
-            new("endpoint", "show the health *, status or hash of each member"),
-            new("top"),
-            new("du"),
-            new("scrub"),
-            new("bench"),
-            new("check", "measure throughput or memory under etcd's standard loads"),
-        ]),
-        ("Back up and restore",
-        [
-            new("archive"),
-            new("diff"),
-            new("undo"),
-            new("snapshot", "save the v3 data to a file, inspect it, or restore one member from it"),
-            new("backup", "copy the data directory of a member, also while it runs"),
-            new("restore"),
-        ]),
-        ("Check and repair a data directory", [new("verify"), new("repair"), new("recover"), new("dump")]),
         ("Copy and move keys",
         [
-            new("export"),
-            new("import"),
+            new("export") { IsCommon = true },
+            new("import") { IsCommon = true },
             new("copy"),
             new("make-mirror", "copy a prefix to another cluster and follow it, as etcdctl does"),
             new("migrate"),
         ]),
-        ("Use the v2 API",
+        ("Check and repair a data directory", [new("verify"), new("repair"), new("recover"), new("dump")]),
+        (V2Task,
         [
             new("set", "write a key"),
             new("mk", "create a key that does not exist"),
             new("update", "write a key that exists"),
             new("rm", "delete a key or a directory"),
-            new("ls", "list a directory"),
             new("mkdir", "create a directory"),
             new("setdir", "create a directory, or set its TTL"),
             new("updatedir", "set the TTL of a directory that exists"),
@@ -86,8 +113,28 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
         [
             new("help", "show the flags of a command, as in: netcdctl help put"),
             new("version", "print the version"),
-            new("completion"),
+            new("completion", "print a shell completion script"),
         ]),
+    ];
+
+    /// <summary>The global options that every command takes, by the names that the manual uses.</summary>
+    public static IReadOnlyList<CommandFlag> Options { get; } =
+    [
+        new(FlagKind.Text, "endpoints", "the members' client `URLs`, separated by commas", "127.0.0.1:2379"),
+        new(FlagKind.Text, "cacert", "the `file` with the cluster's CA"),
+        new(FlagKind.Text, "cert", "the `file` with the client certificate"),
+        new(FlagKind.Text, "key", "the `file` with its key"),
+        new(FlagKind.Text, "user", "log in with this `name`; the password is asked for, or follows a colon"),
+        new(FlagKind.Text, "password-file", "read the password from this `file`"),
+        new(FlagKind.Text, "write-out, w", "the output `format`: simple or json; for some commands also table or yaml")
+        {
+            Choices = ["simple", "json", "table", "fields", "protobuf"],
+        },
+        new(FlagKind.Duration, "command-timeout", "how much `time` a short command may take", "5s"),
+        new(FlagKind.Text, "api", "2 or 3: the `API` whose keys are meant, by default the one that the cluster uses")
+        {
+            Choices = ["2", "3"],
+        },
     ];
 
     /// <summary>At least one for each command that etcdctl lacks, without the program's name.</summary>
@@ -110,15 +157,17 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
         "archive status --backup-url s3://bucket/prod",
         "archive list --backup-url s3://bucket/prod",
         "archive changes /app/ --backup-url s3://bucket/prod --since 1h",
+        "archive changes --namespace shop --since 14:00",
         "archive verify --backup-url s3://bucket/prod",
         "archive keep before-upgrade --backup-url s3://bucket/prod",
         "archive delete --backup-url s3://bucket/prod --kept before-upgrade",
         "archive dismiss --backup-url s3://bucket/prod --history NAME",
         "diff /app/ --backup-url s3://bucket/prod --at 1h",
-        "diff /registry/ --namespace shop --snapshot undo.db --revision 612",
+        "diff --namespace shop --only deploy/web --at 14:00",
+        "diff monday.db tuesday.db",
         "undo /app/ --backup-url s3://bucket/prod --at 10m --dry-run",
-        "undo /registry/ --namespace shop --backup-url s3://bucket/prod",
-        "undo /registry/ --namespace shop --only deployments/web --snapshot undo.db",
+        "undo --namespace shop --backup-url s3://bucket/prod",
+        "undo --namespace shop --only deploy/web --snapshot undo.db",
         "restore --backup-url s3://bucket/prod --output-dir new --initial-cluster n1=http://10.0.0.1:2380",
         "verify --data-dir /var/lib/etcd/default",
         "repair --data-dir /var/lib/etcd/default",
@@ -127,7 +176,7 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
         "recover --backup-url s3://bucket/prod n1.json n2.json n3.json",
         "dump --data-dir /var/lib/etcd/default",
         "export /app app.json",
-        "export /registry/ shop.yaml --namespace shop --manifests --snapshot undo.db",
+        "export shop.yaml --namespace shop --manifests --snapshot undo.db",
         "import --dry-run app.json /app",
         "copy /app --to http://10.0.0.9:2379",
         "migrate /app --dry-run",
@@ -145,31 +194,45 @@ internal sealed class CommandMap(IReadOnlyList<Command> commands)
             ? $"Both APIs have this command. For that of v{(int)other}, run: netcdctl help {name} --api {(int)other}\n"
             : "";
 
-    /// <summary>Formats the page up to the global flags, which differ between the tables.</summary>
-    public string Format()
+    /// <summary>Returns a command with the subcommands and flags that either table has for it.</summary>
+    public Command Find(CommandPath path) =>
+        path.Chain.Skip(1).Aggregate(program(), (group, command) => group.Subcommands.First(inner => inner.Name == command.Name));
+
+    /// <summary>Formats the first screen, or the page with all commands, their examples and the other global options of v3.</summary>
+    public string Format(bool showsAll, IEnumerable<CommandFlag> v3Options) => showsAll
+        ? FormatRows(static (_, _) => true, hasExamples: true) + ApiRule + HelpPages.GlobalOptions(Options)
+            + "\nFURTHER " + HelpPages.GlobalOptions(v3Options.ExceptBy(Options.Select(NameOf), NameOf)).Replace(":\n", " OF V3:\n")
+        : FormatRows(static (_, row) => row.IsCommon, hasExamples: false).Replace(" *", "") + $"\n{HelpPages.GlobalOptions(Options)}"
+            + FurtherHelp;
+
+    public string FormatV2(IEnumerable<CommandFlag> options) =>
+        FormatRows(static (task, row) => task == V2Task || row.Summary?.Contains('*') == true, hasExamples: false) + ApiRule
+        + HelpPages.GlobalOptions(options);
+
+    private static string NameOf(CommandFlag flag) => flag.Name;
+
+    private string FormatRows(Func<string, Row, bool> isShown, bool hasExamples)
     {
-        var page = new StringBuilder(
-            """
-            netcdctl - the command line for clusters of netcd and etcd
-
-            USAGE:
-               netcdctl [global options] command [command options] [arguments...]
-
-            """.ReplaceLineEndings("\n"));
-        foreach (var (task, rows) in Groups)
+        var (page, commands) = (new StringBuilder(Heading), program().Subcommands);
+        foreach (var (task, all) in Groups)
         {
-            page.Append($"\n{task.ToUpperInvariant()}:\n");
+            var rows = Array.FindAll(all, row => isShown(task, row));
+            page.Append(rows is [] ? "" : $"\n{task.ToUpperInvariant()}:\n");
             foreach (var row in rows)
             {
                 page.Append($"   {row.Name,-NameWidth}{row.Summary ?? commands.First(command => command.Name == row.Name).Usage}\n");
-                page.AppendJoin("", ExamplesOf($"netcdctl {row.Name}").Select(example => $"   {"",NameWidth}  $ {example}\n"));
+                var examples = hasExamples ? ExamplesOf($"netcdctl {row.Name}") : [];
+                page.AppendJoin("", examples.Select(example => $"   {"",NameWidth}  $ {example}\n"));
             }
         }
 
-        return page.Append("\n* Both APIs have this command, each with its own keys and users. It uses the one that --api or ETCDCTL_API\n")
-            .Append("  names, or else the one in which the cluster has keys or users, or else v3.\n\n").ToString();
+        return page.ToString();
     }
 
     /// <summary>A command; without a summary, it has its own.</summary>
-    public sealed record Row(string Name, string? Summary = null);
+    public sealed record Row(string Name, string? Summary = null)
+    {
+        /// <summary>Whether the first screen shows it.</summary>
+        public bool IsCommon { get; init; }
+    }
 }

@@ -13,7 +13,7 @@ internal static class CompletionCommand
     /// <param name="program">Returns the program's name, global flags and commands.</param>
     public static Command ForV2(Func<Command> program) => new(Name, "print a shell completion script")
     {
-        Arguments = string.Join('|', Shells),
+        Arguments = $"<{string.Join('|', Shells)}>",
         IsEtcdctlCommand = false,
         Run = call => Print(call, call.Argument(index: 0, $"name a shell: {string.Join(", ", Shells)}"), program()),
     };
@@ -33,26 +33,37 @@ internal static class CompletionCommand
             ],
         };
 
-    /// <summary>Merges a v2 and a v3 command of the same name. One that only v3 has also offers the global flags.</summary>
-    public static Command Merge(Command v2, Command v3, IReadOnlyList<CommandFlag> inherited) => v2 with
+    /// <summary>Merges a v2 and a v3 command of the same name. Each gets the flags of its group, and the global ones.</summary>
+    /// <param name="v2">The command of the v2 table.</param>
+    /// <param name="v3">That of the v3 table.</param>
+    /// <param name="inherited">The flags of v3 that its ancestors have.</param>
+    /// <param name="verbs">The API whose subcommands a group of both has; null for those of both.</param>
+    public static Command Merge(Command v2, Command v3, IReadOnlyList<CommandFlag> inherited, EtcdApi? verbs)
     {
-        Flags = [.. FlagsOf(v2).Concat(v3.Flags).DistinctBy(flag => flag.Name)],
-        ExtraFlags = [],
-        Subcommands =
-        [
-            .. v2.Subcommands.Select(command => v3.Subcommands.FirstOrDefault(other => other.Name == command.Name) is { } same
-                ? Merge(command, same, [.. inherited, .. v3.Flags])
-                : command),
-            .. v3.Subcommands.ExceptBy(v2.Subcommands.Select(command => command.Name), command => command.Name)
-                .Select(command => WithInherited(command, [.. inherited, .. v3.Flags])),
-        ],
-    };
+        var (isRoot, flags) = (inherited is [], (CommandFlag[])[.. inherited, .. v3.Flags]);
+        return v2 with
+        {
+            Flags = [.. FlagsOf(v2).Concat(flags).Concat(v2.Subcommands is [] || isRoot ? CommandMap.Options : []).DistinctBy(NameOf)],
+            ExtraFlags = [],
+            Subcommands =
+            [
+                .. from command in v2.Subcommands
+                   let same = v3.Subcommands.FirstOrDefault(other => other.Name == command.Name)
+                   where same is not null || isRoot || verbs != EtcdApi.V3
+                   select same is null ? WithInherited(command, CommandMap.Options) : Merge(command, same, flags, verbs),
+                .. v3.Subcommands.ExceptBy(v2.Subcommands.Select(command => command.Name), command => command.Name)
+                    .Where(_ => isRoot || verbs != EtcdApi.V2).Select(command => WithInherited(command, flags)),
+            ],
+        };
+    }
 
     private static Command WithInherited(Command command, IReadOnlyList<CommandFlag> inherited) => command with
     {
-        Flags = [.. command.Flags, .. inherited],
+        Flags = [.. command.Flags.Concat(inherited).DistinctBy(NameOf)],
         Subcommands = [.. command.Subcommands.Select(inner => WithInherited(inner, [.. command.Flags, .. inherited]))],
     };
+
+    private static string NameOf(CommandFlag flag) => flag.Name;
 
     private static Task<int> Print(Invocation call, string shell, Command program)
     {
@@ -93,17 +104,18 @@ internal static class CompletionCommand
 
         // A name may be a switch in one command and take a value in another, as --prefix does.
         var withValue = commands.Concat(commands.SelectMany(command => command.Subcommands)).SelectMany(FlagsOf).Concat(flags)
-            .GroupBy(flag => flag.Name).Where(same => same.All(flag => flag.Kind != FlagKind.Switch)).Select(same => same.First());
-        table.AddRange(withValue.Select(flag => (WithDashes(flag), string.Join(' ', flag.Choices))));
+            .SelectMany(flag => flag.AllNames, (flag, name) => (Flag: flag, Name: name)).GroupBy(named => named.Name, named => named.Flag)
+            .Where(same => same.All(flag => flag.Kind != FlagKind.Switch) || same.Key == "w"); // Only v2's "role grant" has another -w.
+        table.AddRange(withValue.Select(same =>
+            (CommandFlag.WithDashes(same.Key), string.Join(' ', same.SelectMany(flag => flag.Choices).Distinct()))));
         return table;
     }
 
-    private static IEnumerable<CommandFlag> FlagsOf(Command command) =>
-        command.Flags.Concat(command.ExtraFlags).Where(flag => !flag.SkipsCompletion);
+    private static IEnumerable<CommandFlag> FlagsOf(Command command) => command.Flags.Concat(command.ExtraFlags);
 
     private static string Names(IEnumerable<CommandFlag> flags) => string.Join(' ', flags.Select(WithDashes));
 
-    private static string WithDashes(CommandFlag flag) => (flag.Name.Length == 1 ? "-" : "--") + flag.Name;
+    private static string WithDashes(CommandFlag flag) => CommandFlag.WithDashes(flag.Name);
 
     private static IEnumerable<(string Word, string Meaning)> Descriptions(Command command) =>
         command.Subcommands.SelectMany(Descriptions).Concat(FlagsOf(command).Select(Description)).Prepend((command.Name, command.Usage));

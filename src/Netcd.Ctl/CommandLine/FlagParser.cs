@@ -34,24 +34,18 @@ internal static class FlagParser
         return null;
     }
 
-    /// <summary>Returns the flag name in an unknown-flag error, or null for any other error.</summary>
-    public static string? UnknownFlagIn(string error) =>
-        error.StartsWith(GoFlag.UndefinedPrefix, StringComparison.Ordinal) ? error[GoFlag.UndefinedPrefix.Length..] : null;
-
     /// <summary>Moves a command's flags before its arguments, by the rules of the library that etcdctl uses.</summary>
     /// <remarks>
-    /// One quirk is kept for etcdctl's commands, because scripts depend on it: the word after a flag moves with it, even if the flag is
-    /// a switch that takes no value.
+    /// Scripts depend on one quirk: the word after a flag moves with it, even if the flag is a switch that takes no value.
     /// </remarks>
-    public static IReadOnlyList<string> MoveFlagsFirst(IReadOnlyList<string> arguments, ParsedFlags values, bool isEtcdctlCommand)
+    public static IReadOnlyList<string> MoveFlagsFirst(IReadOnlyList<string> arguments, ParsedFlags values)
     {
         var (flags, others) = (new List<string>(), new List<string>());
         var mayBeValue = false;
         for (var i = 0; i < arguments.Count; i++)
         {
             var argument = arguments[i];
-            var flag = FindFlag(argument, values);
-            var isFlag = flag is not null;
+            var isFlag = FindFlag(argument, values) is not null;
             if (mayBeValue && !isFlag)
             {
                 mayBeValue = false;
@@ -66,7 +60,7 @@ internal static class FlagParser
             else if (isFlag)
             {
                 flags.Add(argument);
-                mayBeValue = !argument.Contains('=', StringComparison.Ordinal) && (isEtcdctlCommand || flag!.Kind != FlagKind.Switch);
+                mayBeValue = !argument.Contains('=', StringComparison.Ordinal);
             }
             else
             {
@@ -78,7 +72,7 @@ internal static class FlagParser
     }
 
     /// <summary>Returns the flag that an argument names, or null if it is not a known flag.</summary>
-    public static CommandFlag? FindFlag(string argument, ParsedFlags values)
+    private static CommandFlag? FindFlag(string argument, ParsedFlags values)
     {
         if (argument is "-" or "--" || !argument.StartsWith('-'))
         {

@@ -40,6 +40,24 @@ internal static class HelpPages
         {Columns(flags.Select(Line)).TrimEnd('\n')}
         """ + "\n   \n";
 
+    /// <summary>Formats the help of a command or a group in netcdctl's own grammar.</summary>
+    public static string OfOwn(CommandPath path)
+    {
+        var (command, words) = (path.Command, path.Words);
+        var page = command.Subcommands.Count > 0
+            ? OfGroup(words, command, [new(FlagKind.Switch, "help, h", "show help")])
+            : OfCommand(words, command with { Flags = [.. command.Flags.Concat(command.ExtraFlags).Select(Explained)] });
+        return path.Chain[0].Name != "netcdctl" ? page
+            : $"{page}For the global options, such as --endpoints, run: netcdctl help\n{CommandMap.PointTo(EtcdApi.V3, words)}";
+    }
+
+    /// <summary>Adds to a flag's help what netcdctl's own grammar accepts too.</summary>
+    public static CommandFlag Explained(CommandFlag flag) => flag with
+    {
+        Usage = flag.Usage + (flag.Unit is { } unit ? $"; also as {(unit.TotalDays == 1 ? "90d" : "30s or 10m")}" : "")
+            + (flag.AlsoCalled is { } other ? $" (also --{other})" : ""),
+    };
+
     /// <summary>Formats the help of one command.</summary>
     public static string OfCommand(string calledAs, Command command)
     {
@@ -77,7 +95,7 @@ internal static class HelpPages
         }
 
         var isSwitch = flag.Kind == FlagKind.Switch;
-        var names = flag.AllNames.Select(name => (name.Length == 1 ? "-" : "--") + name + (isSwitch ? "" : " " + value));
+        var names = flag.AllNames.Select(name => CommandFlag.WithDashes(name) + (isSwitch ? "" : " " + value));
         var defaultText = flag.Default.Length == 0 || isSwitch ? ""
             : flag.Kind == FlagKind.Text ? $" (default: \"{flag.Default}\")"
             : $" (default: {flag.Default})";

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.CommandLine;
@@ -26,6 +27,12 @@ internal sealed record Invocation(
 
     /// <summary>Explains a refused login.</summary>
     public PasswordHint PasswordHint { get; } = new();
+
+    /// <summary>The last failed attempt of a v3 request. etcdctl's error for it says only that the deadline was exceeded.</summary>
+    public StrongBox<Exception?> LastFailure { get; } = new();
+
+    /// <summary>A command on keys calls it if it has found none. It says so if only the other API is in use.</summary>
+    public Func<Task> OnNothingFound { get; init; } = static () => Task.CompletedTask;
 
     /// <summary>The clock for <c>--total-timeout</c>, and for times such as "ten minutes ago".</summary>
     public TimeProvider Clock { get; init; } = Console.Clock;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Netcd.Ctl.Output;
 using Netcd.GoText;
 
 namespace Netcd.Ctl.CommandLine;
@@ -25,7 +26,16 @@ internal sealed class ParsedFlags(IReadOnlyList<CommandFlag> flags)
     /// <summary>The global flags, if they may be mixed with these; otherwise null.</summary>
     public ParsedFlags? Global { get; init; }
 
-    public CommandFlag? Find(string name) => FindOwn(name) ?? Global?.Find(name);
+    /// <summary>Whether each flag takes the names and durations that others have for the same idea, which etcdctl refuses.</summary>
+    public bool IsOwnGrammar { get; init; }
+
+    /// <summary>All names that <see cref="Find"/> knows.</summary>
+    public IEnumerable<string> Names =>
+        flags.SelectMany(static flag => flag.AllNames.Append(flag.AlsoCalled)).OfType<string>()
+            .Concat(Aliases.Keys).Concat(Global?.Names ?? []).Where(name => Find(name) is not null);
+
+    public CommandFlag? Find(string name) =>
+        FindOwn(name) ?? flags.FirstOrDefault(flag => IsOwnGrammar && flag.AlsoCalled == name) ?? Global?.Find(name);
 
     public bool IsGiven(string name) => _given.ContainsKey(GetFlag(name));
 
@@ -35,11 +45,17 @@ internal sealed class ParsedFlags(IReadOnlyList<CommandFlag> flags)
     /// <summary>Sets a flag that was given by one of its names. Returns the error in Go's words, or null.</summary>
     public string? Set(CommandFlag flag, string name, string value)
     {
-        if (Global is not null && FindOwn(name) is null)
+        if (Global is not null && !flags.Contains(flag))
         {
             return Global.Set(flag, name, value);
         }
 
+        value = !IsOwnGrammar ? value
+            : flag.Unit is { } unit ? Durations.InUnits(value, unit)
+            : flag.Kind == FlagKind.Duration && !GoDuration.TryParse(value, out _)
+                && Durations.InUnits(value, TimeSpan.FromSeconds(1)) is var seconds && GoDuration.TryParse($"{seconds}s", out _)
+                && seconds is [.., >= '0' and <= '9'] ? $"{seconds}s"
+            : value;
         var problem = flag.Kind switch
         {
             FlagKind.Switch when !GoParsing.TryParseBool(Encoding.UTF8.GetBytes(value), out _) => "parse error",

@@ -27,5 +27,5 @@ internal sealed class PasswordHint
         : Refusals.Any(word => message.Contains(word, StringComparison.OrdinalIgnoreCase)) ? $"{message.TrimEnd('\n')} ({_hint})"
         : message;
 
-    public CommandException Explain(CommandException problem) => new(problem.ExitCode, Explain(problem.Message));
+    public CommandException Explain(CommandException problem) => new(problem.ExitCode, Explain(problem.Message), problem.InnerException);
 }

@@ -35,6 +35,10 @@ internal static partial class PosixFlagParser
         return null;
     }
 
+    /// <summary>Returns the word that an error of <see cref="Parse"/> calls an unknown flag; null for any other error.</summary>
+    public static string? UnknownFlagIn(string error) =>
+        error.StartsWith("unknown ", StringComparison.Ordinal) ? error.Split(' ', count: error[8] == 'f' ? 3 : 6)[^1] : null;
+
     /// <summary>Sets a flag. Returns the error for an invalid value, or null.</summary>
     public static string? Set(ParsedFlags values, CommandFlag flag, string value)
     {

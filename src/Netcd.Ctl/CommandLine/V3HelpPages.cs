@@ -40,7 +40,7 @@ internal static class V3HelpPages
         return page.Append('\n').ToString();
     }
 
-    public static string GlobalOptions(IEnumerable<CommandFlag> flags) =>
+    private static string GlobalOptions(IEnumerable<CommandFlag> flags) =>
         $"GLOBAL OPTIONS:\n{AlignWithTabs("", Sorted(flags).Select(EtcdctlLine))}";
 
     public static string OfEtcdutl(CommandPath path)
@@ -69,9 +69,13 @@ internal static class V3HelpPages
     };
 
     /// <summary>Under etcd's names the help is that of <see cref="EtcdVersion"/>, so it omits what a later version added.</summary>
-    private static CommandPath Listed(CommandPath path) => path.Chain[0].Name == "netcdctl" ? path : new(
+    private static CommandPath Listed(CommandPath path) => new(
     [
-        .. path.Chain.Select(command => command with
+        .. path.Chain.Select(command => path.Chain[0].Name == "netcdctl" ? command with
+        {
+            Flags = [.. command.Flags.Select(HelpPages.Explained)],
+        }
+        : command with
         {
             Flags = [.. command.Flags.Where(flag => !flag.IsOfNetcd && (!flag.IsOfEtcd36 || Release.Minor >= 6))],
             Subcommands = [.. command.Subcommands.Where(subcommand => !subcommand.IsOfEtcd36 || Release.Minor >= 6)],

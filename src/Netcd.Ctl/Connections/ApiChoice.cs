@@ -36,5 +36,6 @@ internal static class ApiChoice
     /// <param name="only">The API that alone can run the line, if any. The command refuses an <c>--api</c> that contradicts it.</param>
     /// <exception cref="CommandException">The variable is invalid, or the cluster does not tell.</exception>
     public static async Task<EtcdApi> ChooseAsync(Invocation call, EtcdApi? only = null) =>
-        call.Api ?? only ?? OfVariable(call.Variables) ?? await ClusterApi.FindAsync(call, CommandSubject.KeysOrUsers);
+        call.Api ?? only ?? OfVariable(call.Variables)
+        ?? await ClusterApi.FindAsync(call, CommandSubject.KeysOrUsers, call.Arguments is [var key, ..] ? key : "");
 }

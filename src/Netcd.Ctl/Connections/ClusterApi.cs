@@ -16,7 +16,7 @@ internal static class ClusterApi
 {
     private static readonly string[] LoginVariables = ["ETCDCTL_USER", "ETCDCTL_USERNAME", "ETCDCTL_AUTH_JWT_TOKEN"];
 
-    private enum Use
+    public enum Use
     {
         NotServed,
         Empty,
@@ -27,14 +27,32 @@ internal static class ClusterApi
     }
 
     /// <exception cref="CommandException">Both APIs are in use, or no member responds.</exception>
-    public static async Task<EtcdApi> FindAsync(Invocation call, CommandSubject subject) =>
-        await TryFindAsync(call, subject) ?? throw Unclear();
+    public static async Task<EtcdApi> FindAsync(Invocation call, CommandSubject subject, string key) =>
+        await TryFindAsync(call, subject, key) ?? throw Unclear();
+
+    /// <summary>Asks about v2, and about v3 if that can matter. Returns null if no member responds.</summary>
+    /// <param name="call">Names the cluster.</param>
+    /// <param name="key">The key of the command, which may be hidden.</param>
+    /// <param name="asksV3">Decides by the use of v2, since counting a large store takes time.</param>
+    public static async Task<(Use V2, Use? V3)?> TryAskAsync(Invocation call, string key, Func<Use, bool> asksV3)
+    {
+        using var cluster = TryOpen(call);
+        try
+        {
+            var v2 = cluster is null ? Use.NotServed : await AskV2Async(cluster.Client, key, cluster.TimeoutToken);
+            return (v2, v2 != Use.NotServed && asksV3(v2) ? await AskV3Async(cluster!, looksForUse: true) : null);
+        }
+        catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
 
     public static CommandException Unclear() => CommandException.Usage(
         "the cluster has keys or users in both APIs, so it is unclear which are meant. Set ETCDCTL_API to 2 or 3, or give --api");
 
     /// <summary>Returns null if both APIs are in use.</summary>
-    public static async Task<EtcdApi?> TryFindAsync(Invocation call, CommandSubject subject)
+    public static async Task<EtcdApi?> TryFindAsync(Invocation call, CommandSubject subject, string key)
     {
         using var cluster = TryOpen(call);
         if (cluster is null)
@@ -54,13 +72,13 @@ internal static class ClusterApi
         Use v2;
         try
         {
-            v2 = await AskV2Async(cluster.Client, cluster.TimeoutToken);
+            v2 = await AskV2Async(cluster.Client, key, cluster.TimeoutToken);
         }
         catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
         {
             // A member that comes up a moment later must not get the command in the wrong API.
             var exitCode = FailureMessages.IsFinal(problem) ? ExitCode.BadConnection : ExitCode.ServerError;
-            return isOnKeysOrUsers ? throw new CommandException(exitCode, FailureMessages.Describe(call, problem)) : EtcdApi.V3;
+            return isOnKeysOrUsers ? throw new CommandException(exitCode, FailureMessages.Describe(call, problem), problem) : EtcdApi.V3;
         }
 
         if (v2 == Use.NotServed && subject != CommandSubject.Health)
@@ -76,7 +94,7 @@ internal static class ClusterApi
         };
     }
 
-    private static bool HasLogin(Invocation call) =>
+    public static bool HasLogin(Invocation call) =>
         call.Global.IsGiven("username") || LoginVariables.Any(name => call.Variable(name).Length > 0);
 
     private static async Task<bool> ListsV2MembersAsync(V2Session cluster) => (await cluster.Client.Members.ListAsync()).Count > 0;
@@ -93,12 +111,14 @@ internal static class ClusterApi
         }
     }
 
-    private static async Task<Use> AskV2Async(NetcdClient client, CancellationToken timeout)
+    private static async Task<Use> AskV2Async(NetcdClient client, string key, CancellationToken timeout)
     {
         try
         {
-            var root = await client.Keys.GetAsync("/", cancellationToken: timeout);
-            return root.Node.Nodes.Count > 0 || await HasV2UsersAsync(client, timeout) ? Use.Used : Use.Empty;
+            // No listing shows a hidden key at the top level, but the command names the one that matters.
+            var hidden = V2KeyInvocation.Clean(key) is ['/', '_', ..] path ? path : null;
+            return await client.Keys.HasKeysAsync("/", timeout) || (hidden is not null && await client.Keys.HasKeysAsync(hidden, timeout))
+                || await HasV2UsersAsync(client, timeout) ? Use.Used : Use.Empty;
         }
         catch (NetcdException denied) when (denied.StatusCode is HttpStatusCode.Unauthorized)
         {

@@ -32,7 +32,7 @@ internal static class FailureMessages
     {
         CommandException error => error,
         NetcdV3Exception ofV3 => V3Clients.ErrorOf(ofV3, context),
-        _ => new(ExitCode.ServerError, context + Describe(call, problem)) { IsTransient = IsTransient(problem) },
+        _ => new(ExitCode.ServerError, context + Describe(call, problem), problem) { IsTransient = IsTransient(problem) },
     };
 
     /// <summary>Formats the complete error message of a key command.</summary>
@@ -75,7 +75,7 @@ internal static class FailureMessages
             failure.Endpoint.Scheme is "https" or "unixs"
             && failure.Exception is HttpRequestException { InnerException: IOException } refused
             && refused.HttpRequestError != HttpRequestError.SecureConnectionError)
-            ? "The member probably wants a client certificate: give --cert-file and --key-file.\n"
+            ? "The member probably wants a client certificate: give --cert and --key.\n"
             : "";
 
     private static string UnknownOutcomeNote(ClusterUnavailableException unavailable) =>

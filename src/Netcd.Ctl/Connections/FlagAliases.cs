@@ -20,7 +20,7 @@ internal static class FlagAliases
         ["total-timeout"] = "command-timeout",
     };
 
-    /// <summary>The v3 names that netcdctl's own commands accept.</summary>
+    /// <summary>The v3 names that netcdctl's own commands accept, and under its own name the v2 commands.</summary>
     public static IReadOnlyDictionary<string, string> OfOwnCommands { get; } = new Dictionary<string, string>
     {
         ["user"] = "username",

@@ -9,14 +9,17 @@ internal static class GlobalFlags
 
     private const string DeprecatedUsage = "DEPRECATED - \"--endpoints\" should be used instead";
 
+    public static CommandFlag Output { get; } =
+        new(FlagKind.Text, "output, o", "output response in the given format (`simple`, `extended` or `json`)", "simple")
+        {
+            Choices = ["simple", "extended", "json"],
+        };
+
     public static IReadOnlyList<CommandFlag> All { get; } =
     [
         new(FlagKind.Switch, "debug", "output cURL commands which can be used to reproduce the request"),
         new(FlagKind.Switch, "no-sync", "don't synchronize cluster information before sending request"),
-        new(FlagKind.Text, "output, o", "output response in the given format (`simple`, `extended` or `json`)", "simple")
-        {
-            Choices = ["simple", "extended", "json"],
-        },
+        Output,
         new(FlagKind.Text, "discovery-srv, D", "domain name to query for SRV records describing cluster endpoints"),
         new(FlagKind.Switch, "insecure-discovery", "accept insecure SRV records describing cluster endpoints"),
         new(FlagKind.Text, "peers, C", DeprecatedUsage),

@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.Client;
 using Netcd.Client.Keys;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
@@ -45,6 +46,14 @@ internal static class V2KeyInvocation
     public static async Task<KeyAnswer> SendAsync(Invocation call, Func<KeysClient, CancellationToken, Task<KeyAnswer>> send)
     {
         using var cluster = await V2Session.OpenAsync(call);
-        return await cluster.SendAsync(send);
+        try
+        {
+            return await cluster.SendAsync(send);
+        }
+        catch (CommandException error) when (error.InnerException is NetcdException { ErrorCode: NetcdErrorCode.KeyNotFound })
+        {
+            await call.OnNothingFound();
+            throw;
+        }
     }
 }

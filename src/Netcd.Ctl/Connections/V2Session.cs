@@ -147,7 +147,7 @@ internal sealed class V2Session : IDisposable
         }
         catch (Exception problem) when (FailureMessages.IsFinal(problem))
         {
-            throw new CommandException(ExitCode.BadConnection, FailureMessages.Describe(_call, problem));
+            throw new CommandException(ExitCode.BadConnection, FailureMessages.Describe(_call, problem), problem);
         }
         catch (NetcdException problem)
         {

@@ -30,7 +30,8 @@ internal static class V3Clients
     /// <summary>Converts a failed v3 request to the error of a command.</summary>
     public static CommandException ErrorOf(NetcdV3Exception problem, string context = "") => new(
         ExitCode.ServerError,
-        $"{context}Error:  {problem.Message}{(problem.MayHaveBeenApplied ? "\nThe change may have been applied anyway." : "")}")
+        $"{context}Error:  {problem.Message}{(problem.MayHaveBeenApplied ? "\nThe change may have been applied anyway." : "")}",
+        problem)
     {
         IsTransient = problem.IsTransient || problem.Message is V3Errors.Compacted or V3Errors.LeaseNotFound,
     };

@@ -23,6 +23,7 @@ internal sealed class V3FailureLog(Invocation call)
         var text = $"{failure.Endpoint?.OriginalString}: {reason ?? failure.Message}";
         lock (_failures)
         {
+            call.LastFailure.Value = failure is { Status: StatusCode.DeadlineExceeded, Endpoint: null } ? call.LastFailure.Value : failure;
             if (failure.MayHaveBeenApplied)
             {
                 if (_failures.Count < FailuresMax && _failures.TryAdd($"write to {text}", null))

@@ -10,17 +10,18 @@ namespace Netcd.Ctl.Connections;
 /// <summary>The clients and the output of one v3 command.</summary>
 internal sealed class V3Session : IDisposable
 {
-    private const string DeadlineExceeded = "context deadline exceeded";
+    public const string DeadlineExceeded = "context deadline exceeded";
 
     private readonly List<NetcdV3Client> _clients = [];
     private readonly V3FailureLog _failures;
+    private readonly Invocation _call;
 
     /// <param name="call">The invocation.</param>
     /// <param name="waitsForever">Whether the command has no timeout unless <c>--command-timeout</c> is given, as in etcdctl.</param>
     /// <exception cref="CommandException">A flag or variable is invalid.</exception>
     public V3Session(Invocation call, bool waitsForever)
     {
-        _failures = new V3FailureLog(call);
+        (_call, _failures) = (call, new V3FailureLog(call));
         V3Variables.Apply(call);
         Output = new V3Output(call);
         Target = V3Target.OfGlobalFlags(
@@ -48,6 +49,7 @@ internal sealed class V3Session : IDisposable
         var client = await session.ConnectAsync();
         try
         {
+            await session.RequireMemberAsync(client);
             session.Output.Print(result(await send(client)));
             return ExitCode.Success;
         }
@@ -71,6 +73,30 @@ internal sealed class V3Session : IDisposable
         lock (call.Console.Errors)
         {
             call.Console.Note(line.ToString());
+        }
+    }
+
+    /// <summary>A command without a timeout waits for a slow member. Only under etcdctl's name does it wait for a missing one.</summary>
+    /// <exception cref="NetcdV3Exception">No member has accepted a connection within the default timeout.</exception>
+    public async Task RequireMemberAsync(NetcdV3Client client)
+    {
+        if (_call.IsEtcdctl || client.Options is { UserName: not null } || client.Options.RequestTimeout != Timeout.InfiniteTimeSpan)
+        {
+            return; // A login has a timeout of its own.
+        }
+
+        using var timeout = new CancellationTokenSource(_call.Global.Duration("command-timeout"), _call.Clock);
+        try
+        {
+            await client.Maintenance.StatusAsync(cancellationToken: timeout.Token);
+        }
+        catch (OperationCanceledException) when (ConnectionFailure.Describe(_call, _call.LastFailure.Value) is not null)
+        {
+            throw new NetcdV3Exception(StatusCode.DeadlineExceeded, DeadlineExceeded);
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or NetcdV3Exception)
+        {
+            // There is a member.
         }
     }
 

@@ -45,16 +45,26 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
                 ExitCode.BadArguments, $"only the v{(int)only} API can run this command line, so leave out --api {(int)named}");
         }
 
-        var api = only ?? named ?? ApiChoice.OfVariable(variables) ?? FindApiOfSyntax(line)
+        var question = new ClusterQuestion(InvocationOf(line, console, variables), words);
+        var isAboutProgram = words is [] && !IsEtcdctl && flags.Exists(static flag => flag.Name is "version" or "v");
+        var known = isAboutProgram ? EtcdApi.V2 : only ?? named ?? ApiChoice.OfVariable(variables) ?? FindApiOfSyntax(line)
             ?? (v2 is null or { Name: "completion" } ? words is [] && IsEtcdctl ? EtcdApi.V3 : EtcdApi.V2
-                : isHelp || words.Count == 1 || (IsEtcdctl && words[0] != "endpoint") ? EtcdApi.V3
-                : await AskClusterAsync(line, console, variables));
-        return new(v2, api == EtcdApi.V3, arguments, named);
+                : isHelp || words is [not "ls"] || (IsEtcdctl ? words[0] != "endpoint" : HasMistake(line)) ? EtcdApi.V3
+                : null);
+        if (known is { } api)
+        {
+            var selected = new Selection(v2, api == EtcdApi.V3, arguments, named);
+            return IsEtcdctl ? selected : selected with { OnNothingFound = () => question.NoteOtherApiAsync(api) };
+        }
+
+        var (chosen, start) = await question.ChooseAsync(isPlainWatch: words is ["watch", _] && !arguments.Contains("--"));
+        return new(v2, chosen == EtcdApi.V3, [.. arguments, .. start], named);
     }
 
-    private static Task<EtcdApi> AskClusterAsync(Line line, Terminal console, IReadOnlyDictionary<string, string> variables)
+    private static Invocation InvocationOf(Line line, Terminal console, IReadOnlyDictionary<string, string> variables)
     {
-        var global = new ParsedFlags([.. GlobalFlags.All, .. GlobalFlags.Extra]);
+        var global =
+            new ParsedFlags([.. GlobalFlags.All, .. GlobalFlags.Extra]) { Aliases = FlagAliases.OfOwnCommands, IsOwnGrammar = true };
         foreach (var given in line.Flags)
         {
             if (global.Find(given.Name) is { } flag)
@@ -63,14 +73,13 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
             }
         }
 
-        var call = new Invocation(new ParsedFlags([]), global, console, variables);
-        return ClusterApi.FindAsync(call, line.Words[0] switch
-        {
-            "member" => CommandSubject.Members,
-            "endpoint" => CommandSubject.Health,
-            _ => CommandSubject.KeysOrUsers,
-        });
+        return new Invocation(new ParsedFlags([]), global, console, variables);
     }
+
+    /// <summary>Whether neither API has its subcommand or one of its flags. That is reported without a cluster.</summary>
+    private bool HasMistake(Line line) =>
+        (line is { V2.Subcommands.Count: > 0, V2Leaf: null } && CommandPath.FindSubcommand(line.V3!, line.Words[1]) is null)
+        || line.Flags.Exists(flag => !IsOfV2(flag, line) && !IsIn([.. v3Root.Flags, .. V3GlobalFlags.Extra, .. line.V3Flags], flag));
 
     private static bool IsIn(IReadOnlyList<CommandFlag> v3Flags, GivenFlag flag) =>
         new ParsedFlags(v3Flags).Find(flag.IsShort ? flag.Name[..1] : flag.Name) is not null;
@@ -160,7 +169,11 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
     /// <param name="IsV3">Whether the v3 table runs the line.</param>
     /// <param name="Arguments">The line without <c>--api</c>.</param>
     /// <param name="Named">The value of <c>--api</c>.</param>
-    public sealed record Selection(Command? V2Command, bool IsV3, IReadOnlyList<string> Arguments, EtcdApi? Named);
+    public sealed record Selection(Command? V2Command, bool IsV3, IReadOnlyList<string> Arguments, EtcdApi? Named)
+    {
+        /// <inheritdoc cref="Invocation.OnNothingFound"/>
+        public Func<Task> OnNothingFound { get; init; } = static () => Task.CompletedTask;
+    }
 
     private sealed record GivenFlag(string Name, string? Value, bool IsShort, bool IsBeforeCommand, int First, int Last);
 

@@ -4,7 +4,7 @@ using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.Dispatch;
 
-/// <summary>Parses a command line, and dispatches to the command that it names.</summary>
+/// <summary>Parses a command line as etcdctl's v2 commands do, and dispatches to the command that it names.</summary>
 /// <param name="name">The name that the program was invoked as.</param>
 /// <param name="version">The version for <c>--version</c> and the help.</param>
 /// <param name="commands">All commands.</param>
@@ -22,22 +22,11 @@ internal sealed class CommandLineTool(
 
     private readonly CommandFlag[] _globalFlags = [.. flags, .. extraFlags, Help, Version];
 
-    /// <summary>Further names of global flags.</summary>
-    public IReadOnlyDictionary<string, string> Aliases { get; init; } = ParsedFlags.NoAliases;
-
-    /// <summary>The program's help; null for that of etcdctl.</summary>
-    public CommandMap? Map { get; init; }
-
-    /// <inheritdoc cref="Invocation.Api"/>
-    public EtcdApi? Api { get; init; }
-
-    private bool IsEtcdctl => name == "etcdctl";
-
     /// <summary>Runs a command line and returns the exit code.</summary>
     public async Task<int> RunAsync(
         IReadOnlyList<string> arguments, Terminal console, IReadOnlyDictionary<string, string> variables)
     {
-        var global = new ParsedFlags(_globalFlags) { Aliases = Aliases };
+        var global = new ParsedFlags(_globalFlags);
         if (FlagParser.Parse(arguments, global) is { } problem)
         {
             return UsageError(console, $"Incorrect Usage. {problem}\n\n{ProgramPage()}", problem);
@@ -58,7 +47,7 @@ internal sealed class CommandLineTool(
             return PrintHelp(console, $"{name} version: {version}\nAPI version: 2\n");
         }
 
-        var call = new Invocation(new ParsedFlags([]), global, console, variables) { IsEtcdctl = IsEtcdctl, Api = Api };
+        var call = new Invocation(new ParsedFlags([]), global, console, variables) { IsEtcdctl = true, IsEtcdctlCommand = true };
         return await DispatchAsync(commands, name, ProgramPage, global.Arguments, call);
     }
 
@@ -94,7 +83,7 @@ internal sealed class CommandLineTool(
 
     private async Task<int> RunGroupAsync(Command group, string path, string[] words, Invocation call)
     {
-        var page = HelpPages.OfGroup(path, group, [Help]) + CommandMap.PointTo(EtcdApi.V3, path);
+        var page = HelpPages.OfGroup(path, group, [Help]);
         var values = new ParsedFlags([Help]);
         if (ParseFlags(words, values) is { } problem)
         {
@@ -114,37 +103,23 @@ internal sealed class CommandLineTool(
         return await DispatchAsync(group.Subcommands, path, () => page, values.Arguments, call);
     }
 
-    private async Task<int> RunCommandAsync(Command command, string path, string[] words, Invocation call)
+    private static async Task<int> RunCommandAsync(Command command, string path, string[] words, Invocation call)
     {
-        var values =
-            new ParsedFlags([.. command.Flags, .. command.ExtraFlags, Help]) { Global = command.IsEtcdctlCommand ? null : call.Global };
-        if (ParseFlags(FlagParser.MoveFlagsFirst(words, values, command.IsEtcdctlCommand), values) is { } problem)
+        var values = new ParsedFlags([.. command.Flags, .. command.ExtraFlags, Help]);
+        if (ParseFlags(FlagParser.MoveFlagsFirst(words, values), values) is { } problem)
         {
-            var page = HelpPages.OfCommand(path, AsListed(command));
-            return UsageError(call.Console, $"Incorrect Usage: {problem}\n\n{page}", problem + MisplacedFlagHint(problem, command, call));
+            var page = HelpPages.OfCommand(path, command);
+            return UsageError(call.Console, $"Incorrect Usage: {problem}\n\n{page}", problem);
         }
 
         if (values.Switch("help"))
         {
-            return PrintHelp(call.Console, HelpPages.OfCommand(path, AsListed(command)) + CommandMap.PointTo(EtcdApi.V3, path));
-        }
-
-        if (values.Arguments.Count > command.ArgumentsMax)
-        {
-            call.Console.Errors.WriteLine(
-                $"Error:  \"{values.Arguments[command.ArgumentsMax]}\" is an unexpected argument. Nothing was done; {path} --help shows "
-                    + $"what there is.");
-            return ExitCode.BadArguments;
-        }
-
-        if (!IsEtcdctl && !words.Contains("--"))
-        {
-            await WarnOfMisplacedFlagsAsync(command, values, call);
+            return PrintHelp(call.Console, HelpPages.OfCommand(path, command));
         }
 
         try
         {
-            return await command.RunWithProgressAsync(call with { Flags = values, IsEtcdctlCommand = command.IsEtcdctlCommand });
+            return await command.RunWithProgressAsync(call with { Flags = values });
         }
         catch (Exception failure) when (FailureMessages.IsOfCommand(failure))
         {
@@ -152,53 +127,13 @@ internal sealed class CommandLineTool(
         }
     }
 
-    /// <summary>
-    /// Warns about misplaced flags, which etcdctl silently takes as arguments. A change could otherwise go to the wrong cluster.
-    /// </summary>
-    private async Task WarnOfMisplacedFlagsAsync(Command command, ParsedFlags values, Invocation call)
-    {
-        foreach (var word in values.Arguments)
-        {
-            if (FlagParser.FindFlag(word, values) is not null)
-            {
-                call.Console.Errors.WriteLine(
-                    $"{word} is treated as an argument, as in etcdctl, since {values.Arguments[0]} is between flags. Write all flags "
-                        + $"before it.");
-            }
-            else if (FlagParser.FindFlag(word, call.Global) is { } flag)
-            {
-                call.Console.Errors.WriteLine($"{word} is treated as an argument, as in etcdctl. {PlacementAdvice(flag, command)}");
-            }
-        }
-
-        await call.Console.Errors.FlushAsync();
-    }
-
-    private string PlacementAdvice(CommandFlag flag, Command command) =>
-        $"Write it before the command: {name} --{flag.Name} ... {command.Name} ...";
-
     private static string? ParseFlags(IReadOnlyList<string> words, ParsedFlags values) =>
         FlagParser.Parse(words, values) ?? values.DuplicateFormError();
 
-    /// <summary>Returns a hint for a global flag that follows the command, where etcdctl does not recognize it.</summary>
-    private string MisplacedFlagHint(string problem, Command command, Invocation call) =>
-        !IsEtcdctl && FlagParser.UnknownFlagIn(problem) is { } word && call.Global.Find(word) is { } flag
-            ? $". {PlacementAdvice(flag, command)}"
-            : "";
+    private string ProgramPage() => HelpPages.OfProgram(
+        name, name, Usage, version, [.. commands.Where(command => command.IsEtcdctlCommand), HelpCommand], _globalFlags.Except(extraFlags));
 
-    /// <summary>
-    /// Returns the command as the help lists it. When invoked as etcdctl, netcdctl shows the help that etcdctl's wrappers expect.
-    /// </summary>
-    private Command AsListed(Command command) =>
-        IsEtcdctl ? command : command with { Flags = [.. command.Flags, .. command.ExtraFlags] };
-
-    private string ProgramPage() => Map is not null
-        ? Map.Format() + HelpPages.GlobalOptions(_globalFlags)
-        : HelpPages.OfProgram(
-            name, name, Usage, version, [.. commands.Where(command => command.IsEtcdctlCommand), HelpCommand],
-            _globalFlags.Except(extraFlags));
-
-    private int ShowTopic(IReadOnlyList<Command> candidates, string path, string topic, Terminal console)
+    private static int ShowTopic(IReadOnlyList<Command> candidates, string path, string topic, Terminal console)
     {
         if (HelpCommand.Matches(topic))
         {
@@ -213,7 +148,7 @@ internal sealed class CommandLineTool(
         }
 
         var calledAs = $"{path} {command.Name}";
-        return PrintHelp(console, HelpPages.OfCommand(calledAs, AsListed(command)) + CommandMap.PointTo(EtcdApi.V3, calledAs));
+        return PrintHelp(console, HelpPages.OfCommand(calledAs, command));
     }
 
     private static int PrintHelp(Terminal console, string page)

@@ -15,11 +15,11 @@ internal sealed class V3CommandLineTool(Command root)
 
     public static Command HelpCommand { get; } = new("help", "Help about any command") { Arguments = "[command]" };
 
-    /// <inheritdoc cref="CommandLineTool.Map"/>
+    /// <summary>The program's help under its own name, where it also refuses what etcdctl ignores. Null under another name.</summary>
     public CommandMap? Map { get; init; }
 
-    /// <inheritdoc cref="Invocation.Api"/>
-    public EtcdApi? Api { get; init; }
+    /// <summary>Null for etcdutl.</summary>
+    public ApiSelector.Selection? Selected { get; init; }
 
     private bool IsEtcdutl => root.Name == "etcdutl";
 
@@ -32,15 +32,31 @@ internal sealed class V3CommandLineTool(Command root)
         var path = CommandPath.Resolve(root, words, Aliases);
         if (path.IsRoot && path.IndexOfArgument(words, Aliases) is >= 0 and var index)
         {
+            RefuseUnknown(words[index], path);
             var unknown = $"unknown command {GoStrings.Quote(words[index])} for \"{root.Name}\"{Suggestions(words[index])}";
             console.Errors.Write($"Error: {unknown}\nRun '{root.Name} --help' for usage.\n");
             throw V3Exit.Error(V3Exit.Failure, unknown);
         }
 
-        var global = new ParsedFlags([.. path.InheritedFlags, .. IsEtcdutl ? [] : V3GlobalFlags.Extra]) { Aliases = Aliases };
-        var values = new ParsedFlags([.. path.OwnFlags, .. path.Command.ExtraFlags]) { Global = global };
+        var global = new ParsedFlags([.. path.InheritedFlags, .. IsEtcdutl ? [] : V3GlobalFlags.Extra])
+        {
+            Aliases = Aliases,
+            IsOwnGrammar = Map is not null,
+        };
+        var values = new ParsedFlags([.. path.OwnFlags, .. path.Command.ExtraFlags]) { Global = global, IsOwnGrammar = Map is not null };
+        if (path.Command.Subcommands.Count > 0 && path.IndexOfArgument(words, Aliases) is >= 0 and var typo)
+        {
+            RefuseUnknown(words[typo], path); // etcdctl exits with 0 here, so a script would miss that nothing was done.
+        }
+
         if ((PosixFlagParser.Parse(words, values) ?? MissingFlags(path.Command, values)) is { } problem)
         {
+            if (Map is not null)
+            {
+                var flag = PosixFlagParser.UnknownFlagIn(problem);
+                throw V3Exit.Fail(flag is null ? problem : Mistakes.UnknownFlag(flag, path.Words, values));
+            }
+
             console.Errors.WriteLine($"Error: {problem}");
             (IsEtcdutl ? console.Errors : console.Output).Write(PageOf(path));
             console.Errors.WriteLine();
@@ -52,7 +68,13 @@ internal sealed class V3CommandLineTool(Command root)
             return PrintHelp(path, values, console);
         }
 
-        var call = new Invocation(values, global, console, variables) { IsEtcdctl = root.Name != "netcdctl", Api = Api };
+        if (Map is not null && Mistakes.FindSurplus(path.Command, path.Words, values) is { } surplus)
+        {
+            throw V3Exit.Usage(surplus);
+        }
+
+        var call = new Invocation(values, global, console, variables) { IsEtcdctl = Map is null, Api = Selected?.Named };
+        call = Selected is null ? call : call with { OnNothingFound = Selected.OnNothingFound };
         try
         {
             return await path.Command.RunWithProgressAsync(call);
@@ -69,11 +91,25 @@ internal sealed class V3CommandLineTool(Command root)
                 console.Errors.WriteLine($"Reason: {reason}"); // Before the error, since scripts read the last line.
             }
 
-            throw V3Exit.Error(V3Exit.Failure, call.PasswordHint.Explain(V3Session.Describe(failure)));
+            throw Explain(call, V3Exit.Fail(V3Session.Describe(failure)));
         }
         catch (CommandException failure)
         {
-            throw call.PasswordHint.Explain(failure);
+            throw Explain(call, failure);
+        }
+    }
+
+    private static CommandException Explain(Invocation call, CommandException error) => call.PasswordHint.Explain(
+        !call.IsEtcdctl && error.Message.Contains(V3Session.DeadlineExceeded, StringComparison.Ordinal)
+            && ConnectionFailure.Describe(call, call.LastFailure.Value) is { } cause
+            ? new CommandException(error.ExitCode, $"{error.Message}: {cause}")
+            : error);
+
+    private void RefuseUnknown(string word, CommandPath path)
+    {
+        if (Map is not null)
+        {
+            throw V3Exit.Fail(Mistakes.UnknownCommand(word, path.Words, path.IsRoot ? Map.Find(path) : path.Command));
         }
     }
 
@@ -81,27 +117,22 @@ internal sealed class V3CommandLineTool(Command root)
     {
         if (ReferenceEquals(path.Command, HelpCommand) && !values.Switch("help"))
         {
-            path = CommandPath.Resolve(root, [.. values.Arguments], Aliases);
-            if (path.IsRoot && values.Arguments.Count > 0)
+            List<string> topic = [.. values.Arguments];
+            path = topic is [CommandMap.All] && Map is not null ? new([root]) : CommandPath.Resolve(root, topic, Aliases);
+            if (path.IsRoot && values.Arguments.Count > 0 && (Map is null || topic is not [CommandMap.All]))
             {
+                RefuseUnknown(values.Arguments[0], path);
                 console.Errors.WriteLine($"Unknown help topic [{string.Join(' ', values.Arguments.Select(word => $"`{word}`"))}]");
             }
         }
-        else if (root.Name == "netcdctl" && !values.Switch("help") && values.Arguments is [var typo, ..])
-        {
-            // etcdctl exits with 0 here, so a script would miss that nothing was done.
-            throw V3Exit.Error(
-                V3Exit.Failure, $"unknown command {GoStrings.Quote(typo)} for \"{path.Words}\"; {path.Words} --help lists the commands");
-        }
 
-        console.Output.Write(PageOf(path) + CommandMap.PointTo(EtcdApi.V2, path.Words));
+        console.Output.Write(path.IsRoot && Map is not null
+            ? Map.Format(showsAll: Selected?.Named is not null || values.Arguments is not [], V3GlobalFlags.All)
+            : PageOf(path) + CommandMap.PointTo(EtcdApi.V2, path.Words));
         return ExitCode.Success;
     }
 
-    private string PageOf(CommandPath path) =>
-        IsEtcdutl ? V3HelpPages.OfEtcdutl(path)
-        : path.IsRoot && Map is not null ? Map.Format() + V3HelpPages.GlobalOptions(path.OwnFlags)
-        : V3HelpPages.OfEtcdctl(path);
+    private string PageOf(CommandPath path) => IsEtcdutl ? V3HelpPages.OfEtcdutl(path) : V3HelpPages.OfEtcdctl(path);
 
     private static string? MissingFlags(Command command, ParsedFlags values) =>
         command.Flags.Where(flag => flag.IsRequired && !values.IsGiven(flag.Name)).Select(flag => $"\"{flag.Name}\"")

@@ -1,7 +1,7 @@
 namespace Netcd.Ctl.Output;
 
 /// <summary>Terminates the command with a message and an exit code.</summary>
-internal sealed class CommandException(int exitCode, string message) : Exception(message)
+internal sealed class CommandException(int exitCode, string message, Exception? cause = null) : Exception(message, cause)
 {
     public int ExitCode => exitCode;
 

@@ -21,7 +21,8 @@ internal static class V3Commands
         Flags = V3GlobalFlags.All,
         Subcommands =
         [
-            V3KeyCommands.Get, V3KeyCommands.Put, V3KeyCommands.Delete, TxnCommand.Command, V3KeyCommands.Compaction,
+            V3KeyCommands.Get, .. name == "netcdctl" ? [ExpiringPut.Command, ListCommand.Command] : (Command[])[V3KeyCommands.Put],
+            V3KeyCommands.Delete, TxnCommand.Command, V3KeyCommands.Compaction,
             MaintenanceCommands.Alarm, MaintenanceCommands.Defrag, EndpointCommands.Group, MaintenanceCommands.MoveLeader,
             V3WatchCommand.Command, Version(name), LeaseCommands.Group, V3MemberCommands.Group, OfflineCommands.EtcdctlSnapshot,
             MirrorCommand.Command, ConcurrencyCommands.Lock, ConcurrencyCommands.Elect, V3AuthCommands.Group, V3UserCommands.Group,
@@ -37,7 +38,7 @@ internal static class V3Commands
         [
             OfflineCommands.Backup, OfflineCommands.Defrag, OfflineCommands.EtcdutlSnapshot, Version("etcdutl"), V2StoreCheck.Group,
             OfflineHashCommand.Command, V3CommandLineTool.HelpCommand,
-            CompletionCommand.ForV3("etcdutl", () => CompletionCommand.Merge(new("etcdutl", ""), Etcdutl(), [])),
+            CompletionCommand.ForV3("etcdutl", () => CompletionCommand.Merge(new("etcdutl", ""), Etcdutl(), [], verbs: null)),
         ],
     };
 
@@ -45,7 +46,7 @@ internal static class V3Commands
     {
         Run = call =>
         {
-            var version = call.IsEtcdctl ? V3HelpPages.EtcdVersion : typeof(V3Commands).Assembly.GetName().Version?.ToString(fieldCount: 3);
+            var version = call.IsEtcdctl ? V3HelpPages.EtcdVersion : CommandMap.Version;
             call.Console.Output.Write($"{name} version: {version}\nAPI version: {V3HelpPages.ApiVersion}\n");
             return Task.FromResult(ExitCode.Success);
         },

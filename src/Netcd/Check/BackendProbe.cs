@@ -17,9 +17,6 @@ internal sealed record BackendProbe
     /// <summary>The target of a downgrade in progress, or null.</summary>
     public Version? DowngradeTarget { get; init; }
 
-    /// <summary>The peer URLs of all members, by ID. etcd 3.4 and 3.5 may keep removed members here.</summary>
-    public IReadOnlyDictionary<string, string[]> PeerUrls { get; init; } = new Dictionary<string, string[]>();
-
     /// <summary>The bytes of all revisions.</summary>
     public long Bytes { get; init; }
 
@@ -43,8 +40,6 @@ internal sealed record BackendProbe
                 .Max(static pair => EtcdVersion.TryParse(Encoding.ASCII.GetString(pair.Value), out var version) ? version : null),
             DowngradeTarget = backend.ReadPairs(BackendMembership.ClusterBucket)
                 .Where(static pair => BackendMembership.DowngradeKey.SequenceEqual(pair.Key)).Max(static pair => ParseTarget(pair.Value)),
-            PeerUrls = backend.ReadPairs("members").DistinctBy(static pair => Encoding.ASCII.GetString(pair.Key))
-                .ToDictionary(static pair => Encoding.ASCII.GetString(pair.Key), static pair => ParsePeerUrls(pair.Value)),
             HasAuth = backend.ReadPairs("auth").Any(static pair => pair.Key.AsSpan().SequenceEqual("authEnabled"u8) && pair.Value is [1]),
             Bytes = bytes,
             Revisions = revisions,
@@ -60,19 +55,6 @@ internal sealed record BackendProbe
         catch (JsonException malformed)
         {
             throw new IOException($"the record of the downgrade in the db is corrupt: {malformed.Message}", malformed);
-        }
-    }
-
-    private static string[] ParsePeerUrls(byte[] member)
-    {
-        try
-        {
-            using var json = JsonDocument.Parse(member);
-            return [.. json.RootElement.GetProperty("peerURLs").EnumerateArray().Select(static url => url.GetString() ?? "")];
-        }
-        catch (Exception failure) when (failure is JsonException or KeyNotFoundException or InvalidOperationException)
-        {
-            return []; // The member is then reported as unreachable.
         }
     }
 }

@@ -7,7 +7,9 @@ using Netcd.Logging;
 using Netcd.Platform;
 using Netcd.Raft;
 using Netcd.Server.Compatibility.Checking;
+using Netcd.Server.Lifecycle;
 using Netcd.Server.Memory;
+using Netcd.Store.V2.Persistence;
 using Netcd.Tls;
 
 namespace Netcd.Check;
@@ -74,7 +76,7 @@ internal static class CheckCommand
         {
             report.Add(DirectoryTitle, [CheckFinding.Unknown($"{busy.Message} (check again when etcd is not compacting)")]);
         }
-        catch (IOException corrupt)
+        catch (Exception corrupt) when (corrupt is IOException or V2StoreFormatException or MemberStartException)
         {
             report.Add(DirectoryTitle, [CheckFinding.Stop(corrupt.Message)]);
         }
@@ -152,9 +154,9 @@ internal static class CheckCommand
         report.Add("Way back", versions.WayBack(settings.Dialect));
     }
 
-    /// <summary>Lists the members in the <c>db</c>. Without one, or before it has members, only this member's URLs are known.</summary>
+    /// <summary>Before the log has members, only this member's URLs are known.</summary>
     private static ProbedMember[] StoredMembers(NetcdSettings settings, DirectoryProbe directory) =>
-        directory.Backend is { PeerUrls.Count: > 0 } backend
-            ? [.. backend.PeerUrls.Select(static member => new ProbedMember(member.Key, member.Value))]
+        directory.Members is [_, ..]
+            ? [.. directory.Members.Select(static member => new ProbedMember(member.Id.ToString(), member.PeerUrls))]
             : [new ProbedMember(Id: "", settings.InitialAdvertisePeerUrls)];
 }

@@ -3,9 +3,11 @@ using Netcd.Disk;
 using Netcd.Disk.Files;
 using Netcd.Disk.Reading;
 using Netcd.Server.Backup;
+using Netcd.Server.Cluster;
 using Netcd.Server.Compatibility.Versions;
 using Netcd.Server.Entries;
 using Netcd.Server.Lifecycle;
+using Netcd.Server.Startup;
 using Netcd.Server.V2.Auth;
 using Netcd.Store.V2;
 using Netcd.Store.V2.Persistence;
@@ -28,6 +30,9 @@ internal sealed record DirectoryProbe(WalMetadata Identity, BackendProbe? Backen
     /// <summary>Whether v2 has keys or users, or had them a moment ago. Only read for a directory of etcd 3.</summary>
     public bool UsesV2 { get; init; }
 
+    /// <summary>The members that a start would use. The <c>db</c> of etcd 3.4 and 3.5 may also have those of an earlier cluster.</summary>
+    public required IReadOnlyList<MemberRecord> Members { get; init; }
+
     /// <summary>Reads the directory without locking or changing it.</summary>
     /// <exception cref="IOException">A file is corrupt or cannot be read.</exception>
     public static DirectoryProbe Read(NetcdSettings settings, IFileSystem files)
@@ -35,11 +40,13 @@ internal sealed record DirectoryProbe(WalMetadata Identity, BackendProbe? Backen
         var reader = new DirectoryReader(files, new DataDirectoryOptions { Path = settings.DataDir, WalPath = settings.WalDir });
         var log = reader.Read().Content;
         var snapshotBytes = log.OpenSnapshotData?.Invoke().Sum(static chunk => (long)chunk.Length) ?? 0;
+        MemberRecord[] members = [.. StoredMembership.Of(log).View.Members.Values];
         var v2 = files.FileExists(reader.Backend) ? Replay(log) : null;
         return new DirectoryProbe(
             log.Metadata, files.FileExists(reader.Backend) ? BackendProbe.Read(files, reader.Backend) : null, snapshotBytes,
             log.Entries.Sum(static entry => (long)entry.Data.Length))
         {
+            Members = members,
             HasV2Auth = v2 is not null && V2AuthRecords.IsEnabledIn(v2),
             UsesV2 = v2 is not null && V2Rollback.IsClosed(v2),
         };

@@ -17,14 +17,18 @@ public sealed class LockCallTests : ContenderTestBase
     {
         var leases = Enumerable.Range(1, 1001).ToArray();
         await Task.WhenAll(leases.Skip(4).Select(GrantAsync));
-        var calls = leases.ToDictionary(static lease => $"n/{lease:x}", lease => LockAsync(Follower, lease));
+
+        // The last waiter waits for all others, so the timeout is for each turn.
+        var calls = leases.ToDictionary(
+            static lease => $"n/{lease:x}",
+            lease => ApiOf(Follower).CallAsync<LockResponse>(new LockRequest { Name = Text("n"), Lease = lease }, CancellationToken.None));
         var order = await KeysAsync(Follower);
         Assert.Equal(calls.Count, order.Length);
 
         var released = 0L;
         foreach (var key in order)
         {
-            var held = await calls[key];
+            var held = await calls[key].WaitAsync(TestTimeout);
             calls.Remove(key);
             Assert.Equal(key, held.Key.ToStringUtf8());
             Assert.True(held.Header.Revision >= released);

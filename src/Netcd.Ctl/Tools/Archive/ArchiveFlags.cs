@@ -26,7 +26,7 @@ internal static class ArchiveFlags
     public static IReadOnlyList<CommandFlag> PointInTime { get; } =
     [
         new(FlagKind.Text, "at", $"the point in time, such as {TimeArgument.Forms}"),
-        new(FlagKind.Unsigned, "revision", "the point in time, as a v3 revision"),
+        new(FlagKind.Unsigned, "revision", "the point in time, as a v3 revision") { AlsoCalled = "rev" },
         new(FlagKind.Unsigned, "v2-index", "the point in time, as a v2 index"),
     ];
 

@@ -1,20 +1,17 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
-using Netcd.GoText;
 using Netcd.Server.Backup.Archive;
 
 namespace Netcd.Ctl.Tools.Archive;
 
 /// <summary>The one parser of a time in the past, for <c>--at</c>, <c>--to-at</c>, <c>--since</c> and <c>--until</c>.</summary>
-internal static partial class TimeArgument
+internal static class TimeArgument
 {
     public const string Forms = "14:00, \"yesterday 14:00\", 2026-03-01T12:00:00Z, or 10m or 1d for so long ago";
 
     private const DateTimeStyles AsTyped = DateTimeStyles.AllowInnerWhite;
 
-    private static readonly TimeSpan AgeMax = TimeSpan.FromDays(36_500);
     private static readonly string[] ClockFormats = ["H:mm:ss.FFFFFFF", "H:mm"];
     private static readonly string[] DateFormats =
         [.. from separator in new[] { "'T'", " " } from time in ClockFormats select $"yyyy-MM-dd{separator}{time}"];
@@ -54,16 +51,8 @@ internal static partial class TimeArgument
         return time;
     }
 
-    /// <summary>A duration as in Go, which may begin with days of 24 hours.</summary>
-    private static TimeSpan? ParseAge(string text)
-    {
-        var parts = Age().Match(text).Groups;
-        var (days, rest) = (parts["days"].Value, parts["rest"].Value);
-        return (days + rest).Length > 0 && GoDuration.TryParse(days == "" ? "0" : $"{days}h", out var hours)
-            && GoDuration.TryParse(rest == "" ? "0" : rest, out var more) && hours < AgeMax / 24 && more.Duration() < AgeMax
-            ? (24 * hours) + more.Duration()
-            : null;
-    }
+    private static TimeSpan? ParseAge(string text) =>
+        Durations.Parse((text.EndsWith(" ago", StringComparison.Ordinal) ? text[..^4] : text).TrimStart('-'));
 
     private static DateTime? ParseLocal(string text, DateTime today)
     {
@@ -88,7 +77,4 @@ internal static partial class TimeArgument
         : new(local, zone.GetUtcOffset(local));
 
     private static string Format(DateTimeOffset time) => time.ToString("yyyy-MM-dd'T'HH:mm:sszzz", CultureInfo.InvariantCulture);
-
-    [GeneratedRegex("^(-?(?<days>[0-9.]+)d)?(?<rest>.*?)( ago)?$", RegexOptions.ExplicitCapture)]
-    private static partial Regex Age();
 }

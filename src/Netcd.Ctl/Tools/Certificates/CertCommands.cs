@@ -10,7 +10,9 @@ internal static class CertCommands
     private const int DaysMax = 36_500;
 
     private static readonly CommandFlag Directory = new(FlagKind.Text, "dir", "the `directory` of the CAs and all certificates", "certs");
-    private static readonly CommandFlag Days = new(FlagKind.Number, "days", "how long the certificates are valid", "365");
+    private static readonly CommandFlag Days =
+        new(FlagKind.Number, "days", "how long the certificates are valid", "365") { Unit = TimeSpan.FromDays(1) };
+
 
     private static readonly CommandFlag[] Hosts =
     [
@@ -37,7 +39,11 @@ internal static class CertCommands
                 Arguments = " ",
                 Description = "If all members are on localhost, the files are used in place, with the data in the working directory.",
                 IsEtcdctlCommand = false,
-                Flags = [Directory, .. Members, Days, new(FlagKind.Number, "ca-days", "how long the CAs are valid", "3650")],
+                Flags =
+                [
+                    Directory, .. Members, Days,
+                    new(FlagKind.Number, "ca-days", "how long the CAs are valid", "3650") { Unit = Days.Unit },
+                ],
                 Run = static call => Run(call, IssueCommands.Init),
             },
             new("add-member", "create the certificates and settings of a member that joins the cluster")

@@ -27,7 +27,7 @@ internal static class BenchCommand
         [
             ApiChoice.Flag,
             new(FlagKind.Number, "clients", "number of concurrent clients", "16"),
-            new(FlagKind.Number, "seconds", "how long to write, and then to read", "5"),
+            new(FlagKind.Number, "seconds", "seconds to write, and then to read", "5") { Unit = TimeSpan.FromSeconds(1) },
             new(FlagKind.Number, "size", "how many bytes a value has", "100"),
         ],
         Run = RunAsync,
@@ -59,7 +59,7 @@ internal static class BenchCommand
         }
         catch (NetcdException problem)
         {
-            throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
+            throw FailureMessages.ErrorOf(call, problem);
         }
         finally
         {

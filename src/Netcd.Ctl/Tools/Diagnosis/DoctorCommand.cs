@@ -16,7 +16,7 @@ internal static class DoctorCommand
     public static Command Command { get; } = new("doctor", "diagnose cluster problems and suggest fixes")
     {
         Arguments = "[key]",
-        Description = "The key is one that the user of --username should be able to read.",
+        Description = "The key is one that the user of --user should be able to read.",
         Flags =
         [
             new(FlagKind.Switch, "production", "also check the checklist of production.md; an unmet item is a fault"),

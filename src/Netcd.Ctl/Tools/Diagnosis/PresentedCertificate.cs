@@ -67,10 +67,10 @@ internal sealed record PresentedCertificate(DateTimeOffset NotAfter, string? Pro
         }
 
         return Says(PathSearch.UnknownAuthority)
-            ? "Its certificate is signed by an unknown CA. Give that CA's certificate with --ca-file."
+            ? "Its certificate is signed by an unknown CA. Give that CA's certificate with --cacert."
             : Problem is not null ? $"Its certificate is refused: {Problem}. See \"Rejected connections\" in tls.md."
             : hasClientCertificate ? "It refuses the client certificate: that has expired, or has another CA. The member's log says why."
-            : "It requires a client certificate. Give one with --cert-file and --key-file.";
+            : "It requires a client certificate. Give one with --cert and --key.";
     }
 
     private bool Says(string text) => Problem is not null && Problem.StartsWith(text, StringComparison.Ordinal);

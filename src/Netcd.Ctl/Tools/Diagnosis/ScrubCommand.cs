@@ -47,7 +47,7 @@ internal static class ScrubCommand
         catch (NetcdException problem)
         {
             var seed = GrpcPort.IsHttpMissing(problem) ? await V3MemberList.ReadAsync(cluster.Options) : null;
-            return seed?.Members ?? throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
+            return seed?.Members ?? throw FailureMessages.ErrorOf(call, problem);
         }
     }
 

@@ -17,7 +17,7 @@ internal static class TopCommand
         IsEtcdctlCommand = false,
         Flags =
         [
-            new(FlagKind.Number, "interval", "seconds between refreshes", "2"),
+            new(FlagKind.Number, "interval", "seconds between refreshes", "2") { Unit = TimeSpan.FromSeconds(1) },
             new(FlagKind.Number, "count", "number of refreshes; 0 for no limit", "0"),
             new(FlagKind.Number, "clients", "number of clients to show", "10"),
             new(FlagKind.Text, "sort", "order of the clients: time, requests, bytes or watches", "time")
@@ -76,7 +76,7 @@ internal static class TopCommand
         catch (NetcdException problem)
         {
             var seed = GrpcPort.IsHttpMissing(problem) ? await V3MemberList.ReadAsync(cluster.Options) : null;
-            return seed?.Members ?? throw new CommandException(ExitCode.ServerError, FailureMessages.Describe(call, problem));
+            return seed?.Members ?? throw FailureMessages.ErrorOf(call, problem);
         }
     }
 
@@ -110,7 +110,7 @@ internal static class TopCommand
         else if (clientsMax > 0 && states.Any(state => state.Now is { HidesClients: true }))
         {
             call.Console.Output.WriteLine();
-            call.Console.Output.WriteLine("Only root may see the clients: give --username.");
+            call.Console.Output.WriteLine("Only root may see the clients: give --user.");
         }
     }
 }

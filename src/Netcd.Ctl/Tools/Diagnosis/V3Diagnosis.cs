@@ -56,7 +56,7 @@ internal static class V3Diagnosis
                 $"The alarms and hashes of v3 are not fully checked: {problem.Message}",
                 problem.IsTransient ? "Run doctor again when the cluster has a leader."
                 : options.UserName is { } user ? $"Run doctor as a v3 user with the role root, which {user} is not."
-                : "Run doctor with --username, as v3's root."));
+                : "Run doctor with --user, as v3's root."));
         }
 
         return findings;

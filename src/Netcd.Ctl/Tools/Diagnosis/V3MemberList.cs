@@ -31,7 +31,7 @@ internal static class V3MemberList
         }
         catch (NetcdV3Exception problem) when (problem.Message.StartsWith("etcdserver:", StringComparison.Ordinal))
         {
-            throw V3Clients.ErrorOf(problem, "The cluster serves only v3, and refuses to list its members. Check --username.\n");
+            throw V3Clients.ErrorOf(problem, "The cluster serves only v3, and refuses to list its members. Check --user.\n");
         }
         catch (NetcdV3Exception)
         {

@@ -24,6 +24,12 @@ internal static class PastFlags
         new(FlagKind.List, "selector, l", "only the objects with these `labels`, such as app=web,tier!=db"),
     ];
 
+    public static CommandFlag Exact { get; } = new(FlagKind.Switch, "exact", "the argument is one key, not a prefix");
+
+    /// <summary>For a command whose argument is a prefix, which <c>get</c> and <c>del</c> need to be told.</summary>
+    public static IReadOnlyList<CommandFlag> Extent { get; } =
+        [Exact, new(FlagKind.Switch, "prefix", "the argument is a prefix, as it is by default")];
+
     public static CommandFlag ShowSecrets { get; } =
         new(FlagKind.Switch, "show-secrets", "show the values and annotations of Secrets, and the values and manifests of Helm releases");
 

@@ -65,6 +65,8 @@ internal sealed record PastRequest(
             : later is { Time: not null, Revision: not null } ? "give only one of --to-at and --to-revision"
             : (since ?? until) is not null && ofBackup is null
                 ? "--since and --until need --backup-url or NETCDCTL_BACKUP_URL: only a continuous backup has times"
+            : flags.Has("prefix") && flags.Has("exact") && flags.Switch("prefix") && flags.Switch("exact")
+                ? "give only one of --prefix and --exact"
             : until < since ? "--until is before --since"
             : null;
         return problem is not null

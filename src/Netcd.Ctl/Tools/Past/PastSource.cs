@@ -44,8 +44,8 @@ internal abstract class PastSource : IDisposable
         if (pointInTime.Time is not null || pointInTime.V2Index is not null)
         {
             throw CommandException.Usage(
-                $"{Name} has neither times nor v2 indexes, which only a continuous backup has. Give --revision; "
-                    + "\"netcdctl archive changes\" helps to find it");
+                $"{Name} has neither times nor v2 indexes, which only a continuous backup has. Name the backup with --backup-url, or "
+                    + "give --revision; \"netcdctl archive changes\" helps to find it");
         }
 
         var revision = pointInTime.Revision ?? LastRevision;

@@ -21,11 +21,12 @@ internal static class ChangesCommand
             IsEtcdctlCommand = false,
             Flags =
             [
-                .. ArchiveFlags.Source, .. PastFlags.OfSnapshot, ApiChoice.Flag, .. PastFlags.Objects, RoutineChanges.ShowAll,
+                .. ArchiveFlags.Source, ArchiveFlags.Kept, .. PastFlags.OfSnapshot, ApiChoice.Flag, .. PastFlags.Objects,
+                RoutineChanges.ShowAll, .. PastFlags.Extent,
                 new(FlagKind.Switch, "diff", "show each change as a diff"),
                 .. PastFlags.Secrets,
-                new(FlagKind.Text, "since", $"the start, such as {TimeArgument.Forms}"),
-                new(FlagKind.Text, "until", "the end, in the same form"),
+                new(FlagKind.Text, "since", $"the start, such as {TimeArgument.Forms}") { AlsoCalled = "at" },
+                new(FlagKind.Text, "until", "the end, in the same form") { AlsoCalled = "to-at" },
             ],
             Activity = "searching for changes",
             Run = RunAsync,
@@ -34,7 +35,8 @@ internal static class ChangesCommand
     private static async Task<int> RunAsync(Invocation call)
     {
         var request = PastRequest.Parse(call);
-        var asked = new KeyRequest(call, V3KeyRange.Prefix(ArgumentBytes.Encode(KeyRequest.ArgumentOf(call))));
+        var key = ArgumentBytes.Encode(KeyRequest.ArgumentOf(call));
+        var asked = new KeyRequest(call, call.Flags.Switch("exact") ? V3KeyRange.Of(key) : V3KeyRange.Prefix(key));
         using var cluster = request.NamesCopy ? null : V3Clients.Open(call);
         return await request.UseSourceAsync(cluster, asked.Readable, async source =>
         {

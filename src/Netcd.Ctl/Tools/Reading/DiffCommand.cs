@@ -17,22 +17,23 @@ internal static partial class DiffCommand
 {
     private static readonly CommandFlag[] SecondPoint =
     [
-        new(FlagKind.Text, "to-at", "compare with this later time of the backup, and not with the cluster"),
-        new(FlagKind.Unsigned, "to-revision", "compare with this later revision"),
+        new(FlagKind.Text, "to-at", "compare with this later time of the backup, and not with the cluster") { AlsoCalled = "until" },
+        new(FlagKind.Unsigned, "to-revision", "compare with this later revision") { AlsoCalled = "to-rev" },
         new(FlagKind.Text, "to-snapshot", "compare with this snapshot `file`, at its end or at --to-revision"),
     ];
 
     public static Command Command { get; } = new("diff", "show what has changed since a point in time, or between two")
     {
-        Arguments = "<prefix>",
+        Arguments = "<prefix or snapshot file> [later snapshot file]",
         Description = "Kubernetes objects need no prefix. They appear as YAML, without managedFields, and with the values of Secrets "
             + "masked. A lease or TTL that came or went is a difference. A name that exists at neither point is an error. To compare two "
             + "sources, it reads all chosen keys into memory.",
         IsEtcdctlCommand = false,
         Flags =
         [
-            .. PastFlags.Source, .. SecondPoint, .. PastFlags.Objects, RoutineChanges.ShowAll, ApiChoice.Flag, .. PastFlags.Secrets,
-            new(FlagKind.Switch, "exact", "the argument is one key, not a prefix"),
+            .. PastFlags.Source.Select(static flag => flag.Name == "at" ? flag with { AlsoCalled = "since" } : flag),
+            .. SecondPoint, .. PastFlags.Objects, RoutineChanges.ShowAll, ApiChoice.Flag, .. PastFlags.Secrets,
+            .. PastFlags.Extent,
             new(FlagKind.Switch, "name-only", "list what has changed, without the values"),
             PatchPrinter.Flag,
             new(FlagKind.Switch, "exit-code", "exit with 5 if there is a difference; events and Leases count only if they are asked for"),
@@ -43,6 +44,13 @@ internal static partial class DiffCommand
 
     private static async Task<int> RunAsync(Invocation call)
     {
+        if (call.Arguments is [var earlier, var later])
+        {
+            var isClear = File.Exists(earlier) && !call.Flags.Has("snapshot") && !call.Flags.Has("to-snapshot");
+            PosixFlagParser.Parse(isClear ? [$"--snapshot={earlier}", $"--to-snapshot={later}", ""] : throw CommandException.Usage(
+                "two arguments must be two snapshot files. For a prefix in them, give it with --snapshot and --to-snapshot"), call.Flags);
+        }
+
         var prefix = ArgumentBytes.Encode(KeyRequest.ArgumentOf(call));
         var range = call.Flags.Switch("exact") ? V3KeyRange.Of(prefix) : V3KeyRange.Prefix(prefix);
         var request = PastRequest.Parse(call);

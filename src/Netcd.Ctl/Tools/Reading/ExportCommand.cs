@@ -29,8 +29,9 @@ internal static class ExportCommand
         Flags =
         [
             ApiChoice.Flag, new(FlagKind.Switch, "yaml, y", "write YAML and not JSON, as for a file whose name ends in .yaml"),
-            .. PastExport.Flags,
+            PastFlags.Exact with { Usage = "the argument is one v3 key, which the file names in full" }, .. PastExport.Flags,
         ],
+        Formats = ["simple", "json", "yaml"],
         Activity = "exporting",
         Run = RunAsync,
     };
@@ -62,8 +63,9 @@ internal static class ExportCommand
         }
 
         return await (PastExport.Flags.AreGiven(call) ? PastExport.RunAsync(call)
-            : await ApiChoice.ChooseAsync(call) == EtcdApi.V3 ? ExportV3Async(call)
-            : ExportV2Async(call));
+            : await ApiChoice.ChooseAsync(call) == EtcdApi.V2 ? ExportV2Async(call)
+            : call.Flags.Switch("exact") ? PastExport.RunAsync(call)
+            : ExportV3Async(call));
 
         static bool IsFile(string word) =>
             word == "-" || SubtreeFile.IsYaml(word) || word.EndsWith(".json", StringComparison.OrdinalIgnoreCase);

@@ -26,7 +26,7 @@ internal static class ExportFile
         var count = 0L;
         return WriteAsync(
             call,
-            SubtreeFile.IsYaml(PathOf(call)) || call.Flags.Switch("yaml")
+            SubtreeFile.IsYaml(PathOf(call)) || call.Flags.Switch("yaml") || call.Format == "yaml"
                 ? SubtreeYaml.WriteAsync(NameApiAsync())
                 : SubtreeJson.WriteAsync(NameApiAsync(), isIndented: PathOf(call) != "-" || !call.WantsJson),
             () => Pluralizer.Of(count, $"key of {top} is", $"keys of {top} are"));

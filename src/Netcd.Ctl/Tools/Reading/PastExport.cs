@@ -24,7 +24,8 @@ internal static class PastExport
         var request = PastRequest.ParseOrPresent(call);
         var directory = call.Argument(index: 0, "key required");
         var prefix = ArgumentBytes.Encode(V3Subtree.PrefixOf(directory));
-        var (range, top) = (V3KeyRange.Prefix(prefix), V2KeyInvocation.KeyOf(call));
+        var range = call.Flags.Switch("exact") ? V3KeyRange.Of(ArgumentBytes.Encode(directory)) : V3KeyRange.Prefix(prefix);
+        var top = V2KeyInvocation.KeyOf(call);
         var asked = new KeyRequest(call, range);
         using var cluster = request.NamesCopy ? null : V3Clients.Open(call);
         return await request.ReadAsync(cluster, asked.Readable, async source => await (request.FindApi(source, range) == EtcdApi.V2
@@ -36,8 +37,10 @@ internal static class PastExport
     private static async Task<int> ExportV3Async(
         Invocation call, string directory, PastKeys keys, PastSource source, NetcdV3Client? cluster)
     {
-        var path = keys.Registry?.Prefix ?? V3Subtree.PrefixOf(directory);
-        var (top, isManifests) = ($"{V3Subtree.NameOf(path)} at {source.Point}", call.Flags.Switch("manifests"));
+        var isExact = call.Flags.Switch("exact");
+        var path = keys.Registry?.Prefix ?? (isExact ? "" : V3Subtree.PrefixOf(directory));
+        var name = isExact ? $"v3 with the name {SingleLine.Escape(directory)}" : V3Subtree.NameOf(path);
+        var (top, isManifests) = ($"{name} at {source.Point}", call.Flags.Switch("manifests"));
         var isShown = call.Console.IsOutputTerminal && ExportFile.PathOf(call) == "-";
         var prefix = ArgumentBytes.Encode(path);
         if (keys.Selection.Names is null && !isManifests && !isShown) // Nothing has to be checked before the first key is written.

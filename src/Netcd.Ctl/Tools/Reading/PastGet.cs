@@ -16,7 +16,6 @@ namespace Netcd.Ctl.Tools.Reading;
 /// <summary>The command <c>get</c> with a flag that etcdctl lacks: it reads any source, and shows Kubernetes' objects as YAML.</summary>
 internal static class PastGet
 {
-    /// <summary>Shells do not offer those that would keep a prefix from completing to a flag of etcdctl.</summary>
     public static IReadOnlyList<CommandFlag> Flags { get; } =
     [
         .. PastFlags.Source.Concat(PastFlags.Objects).Concat(PastFlags.Secrets)
@@ -25,7 +24,7 @@ internal static class PastGet
                 "show Kubernetes objects as YAML, and other values as they are; the default with each flag that etcdctl lacks. For the "
                     + "stored bytes, give --decode=false. A Secret that you do not name is masked in every format"))
             .Append(new(FlagKind.Switch, "show-managed-fields", "include the managedFields of Kubernetes objects"))
-            .Select(static flag => flag with { IsOfNetcd = true, SkipsCompletion = true }),
+            .Select(static flag => flag with { IsOfNetcd = true, AlsoCalled = null }),
     ];
 
     public static async Task<int> RunAsync(Invocation call, RangeRequest request)
@@ -42,6 +41,9 @@ internal static class PastGet
         }
 
         var output = new V3Output(call);
+        V3Exit.Require(
+            !call.Flags.Switch("decode") || output.Format == "simple",
+            "--decode prints YAML, and the other output formats have the stored bytes. Leave out --decode or --write-out");
         using var step = call.Console.Progress.Begin("reading");
         return await past.ReadAsync(session is null ? null : await session.ConnectAsync(), asked.Readable, async source =>
         {

@@ -32,6 +32,12 @@ internal static class RecoveryCommands
             new(FlagKind.Switch, "with-v3", "Backup v3 backend data"),
         ],
         ExtraFlags = [Dialect, WithoutV3],
+        SurplusAdvice = static word => "This command copies a data directory. For the continuous backup, run netcdctl " + word switch
+        {
+            "list" or "changes" or "verify" or "keep" or "delete" or "dismiss" => $"archive {word}",
+            "restore" => word,
+            _ => "archive status",
+        },
         Activity = "copying",
         Run = BackupCommand.RunAsync,
     };

@@ -22,6 +22,13 @@ internal sealed class CopyCommand(Invocation call, IMirror mirror)
             var copy = new CopyCommand(call, mirror);
             var first = await mirror.StartAsync();
             copy.RefuseDeletions(first);
+            if (call.Flags.Switch("dry-run"))
+            {
+                ChangePrinter.Print(call, first.Changes, mirror.TargetTop);
+                call.Console.Note($"{Pluralizer.Of(first.Changes.Count, "change", "changes")} would be made to the copy.");
+                return ExitCode.Success;
+            }
+
             await copy.ResyncAsync(first);
             try
             {

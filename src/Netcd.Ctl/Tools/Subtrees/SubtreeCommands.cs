@@ -38,6 +38,7 @@ internal static class SubtreeCommands
                 new(FlagKind.Text, "to-key", "the target directory, if it differs"),
                 new(FlagKind.Switch, "delete", "also remove the keys in the target directory that the source does not have"),
                 new(FlagKind.Switch, "once", "copy once, compare, and end"),
+                new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
             ],
             Run = CopyCommand.RunAsync,
         },

@@ -10,10 +10,10 @@ internal static class TargetCluster
     public static IReadOnlyList<CommandFlag> Flags { get; } =
     [
         new(FlagKind.Text, "to", "comma-separated client URLs of the target cluster"),
-        new(FlagKind.Text, "to-username", "name[:password] there"),
+        new(FlagKind.Text, "to-username", "name[:password] there") { AlsoCalled = "to-user" },
         new(FlagKind.Text, "to-password-file", "read the target cluster's password from this `file`"),
-        new(FlagKind.Text, "to-ca-file", "the CA bundle for the target cluster, if it differs"),
-        new(FlagKind.Text, "to-cert-file", "the client certificate for the target cluster, if it differs"),
+        new(FlagKind.Text, "to-ca-file", "the CA bundle for the target cluster, if it differs") { AlsoCalled = "to-cacert" },
+        new(FlagKind.Text, "to-cert-file", "the client certificate for the target cluster, if it differs") { AlsoCalled = "to-cert" },
         new(FlagKind.Text, "to-key-file", "the key of --to-cert-file"),
     ];
 

@@ -26,7 +26,8 @@ internal sealed class V3Mirror : IMirror
         _renewer = new LeaseRenewer(_targetClient, call.Clock);
         _target = new V3Subtree(_targetClient, call.Flags.IsGiven("to-key") ? call.Flags.Text("to-key") : key, call.Console.Progress)
         {
-            Renewer = call.Flags.Switch("once") ? null : _renewer, // A watch shows the expiry of a lease, but not its renewals.
+            // A watch shows the expiry of a lease, but not its renewals.
+            Renewer = call.Flags.Switch("once") || call.Flags.Switch("dry-run") ? null : _renewer,
         };
     }
 
@@ -58,7 +59,7 @@ internal sealed class V3Mirror : IMirror
             }
         }
 
-        await _target.CheckSizeAsync(diff.Changes);
+        await _target.CheckSizeAsync(_call.Flags.Switch("dry-run") ? [] : diff.Changes);
         return diff;
     }
 

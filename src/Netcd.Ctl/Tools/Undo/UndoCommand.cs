@@ -31,7 +31,7 @@ internal static class UndoCommand
             .. ArchiveFlags.Source, .. PastFlags.OfSnapshot, .. ArchiveFlags.PointInTime, ArchiveFlags.Kept, ApiChoice.Flag,
             new(FlagKind.Switch, "dry-run, n", "show what would change, and change nothing"),
             .. PastFlags.Secrets,
-            new(FlagKind.Switch, "exact", "the argument is one key, not a prefix"),
+            .. PastFlags.Extent,
             .. PastFlags.Objects,
             new(
                 FlagKind.Switch, "allow-conflicts",
@@ -107,7 +107,7 @@ internal static class UndoCommand
         var (call, report) = (request.Call, new UndoReport(request.Call));
         using var v2 = new V2UndoCommand(call with { Api = EtcdApi.V2 }, client, options, prefix, report);
         var v3 = new V3UndoCommand(call, client, source, prefix, report);
-        var guess = request.Api ?? await ClusterApi.TryFindAsync(call, CommandSubject.KeysOrUsers);
+        var guess = request.Api ?? await ClusterApi.TryFindAsync(call, CommandSubject.KeysOrUsers, call.Arguments[0]);
         var start = await ReadStartAsync(guess);
         await source.OpenAsync(report.Note);
         await source.MoveToAsync(request.Point, start);

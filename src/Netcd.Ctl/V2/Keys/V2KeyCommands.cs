@@ -7,15 +7,20 @@ namespace Netcd.Ctl.V2.Keys;
 /// <summary>The commands that read and write keys, in the order of etcdctl's help.</summary>
 internal static class V2KeyCommands
 {
-    private static readonly CommandFlag TimeToLive = new(FlagKind.Number, "ttl", "key time-to-live in seconds", "0");
+    private static readonly CommandFlag TimeToLive =
+        new(FlagKind.Number, "ttl", "key time-to-live in seconds", "0") { Unit = TimeSpan.FromSeconds(1) };
+
     private static readonly CommandFlag Sort = new(FlagKind.Switch, "sort", "returns result in sorted order");
     private static readonly CommandFlag Quorum = new(FlagKind.Switch, "quorum, q", "require quorum for get request");
+
+    private static readonly Func<string, string> QuoteAdvice = static _ => "Put a value that has blanks in quotes";
 
     public static IReadOnlyList<Command> All { get; } =
     [
         new("mk", "make a new key with a given value")
         {
             Arguments = "<key> <value>",
+            SurplusAdvice = QuoteAdvice,
             Flags = [new(FlagKind.Switch, "in-order", "create in-order key under directory <key>"), TimeToLive],
             Run = V2KeyWriteCommands.MakeAsync,
         },
@@ -46,7 +51,7 @@ internal static class V2KeyCommands
         {
             Arguments = "<key>",
             Flags = [Sort, Quorum],
-            ExtraFlags = [.. PastFlags.OfBackup.Select(static flag => flag with { SkipsCompletion = true })],
+            ExtraFlags = PastFlags.OfBackup,
             Run = static call => PastFlags.OfBackup.AreGiven(call) ? PastGet.RunV2Async(call) : V2KeyReadCommands.GetAsync(call),
         },
         new("ls", "retrieve a directory")
@@ -65,6 +70,7 @@ internal static class V2KeyCommands
         new("set", "set the value of a key")
         {
             Arguments = "<key> <value>",
+            SurplusAdvice = QuoteAdvice,
             Description = """
                 Set sets the value of a key.
 
@@ -90,6 +96,7 @@ internal static class V2KeyCommands
         new("update", "update an existing key with a given value")
         {
             Arguments = "<key> <value>",
+            SurplusAdvice = QuoteAdvice,
             Flags = [TimeToLive],
             Run = V2KeyWriteCommands.UpdateAsync,
         },

@@ -27,6 +27,11 @@ internal static class V2KeyReadCommands
         var key = call.Arguments.Count > 0 ? V2KeyInvocation.KeyOf(call) : "/";
         var isTree = call.Flags.Switch("tree");
         var response = await ReadAsync(call, key, isTree || call.Flags.Switch("recursive"), isTree || call.Flags.Switch("sort"));
+        if (key == "/" && response.Node.Nodes.Count == 0)
+        {
+            await call.OnNothingFound();
+        }
+
         if (isTree && call.Format == "simple")
         {
             call.Console.Output.WriteLine(response.Node.Key);

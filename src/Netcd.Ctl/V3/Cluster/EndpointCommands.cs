@@ -31,7 +31,7 @@ internal static class EndpointCommands
             },
             new("hashkv", "Prints the KV history hash for each endpoint in --endpoints")
             {
-                Flags = [new(FlagKind.Number, "rev", "maximum revision to hash (default: all revisions)")],
+                Flags = [new(FlagKind.Number, "rev", "maximum revision to hash (default: all revisions)") { AlsoCalled = "revision" }],
                 Activity = "waiting for the hashes",
                 Run = HashAsync,
             },

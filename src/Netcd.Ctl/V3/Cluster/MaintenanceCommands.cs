@@ -24,6 +24,7 @@ internal static class MaintenanceCommands
 
     public static Command Defrag { get; } = new("defrag", "Defragments the storage of the etcd members with given endpoints")
     {
+        SurplusAdvice = static _ => "Name the members with --endpoints",
         Flags =
         [
             EndpointCommands.ClusterFlag,

@@ -37,6 +37,7 @@ internal static class SnapshotSaveCommand
         try
         {
             await V3Session.LoginAsync(client);
+            await session.RequireMemberAsync(client);
             version = await SaveAsync(client, path, call.Console.Progress, stop.Token);
             if (await LacksLeaderAsync(client, call.Clock))
             {

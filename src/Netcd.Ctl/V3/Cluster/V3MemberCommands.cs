@@ -20,6 +20,7 @@ internal static class V3MemberCommands
             new("add", "Adds a member into the cluster")
             {
                 Arguments = "<memberName> [options]",
+                SurplusAdvice = static _ => "Give the member's URL with --peer-urls",
                 Flags =
                 [
                     new(FlagKind.Text, "peer-urls", "comma separated peer URLs for the new member."),

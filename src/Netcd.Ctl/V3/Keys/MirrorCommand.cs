@@ -36,7 +36,11 @@ internal static class MirrorCommand
                 FlagKind.Text,
                 "dest-password",
                 "Destination password for authentication (if this option is used, --user option shouldn't include password)"),
-            new(FlagKind.Number, "rev", "Replay the changes from this revision on, instead of copying the keys") { IsOfEtcd36 = true },
+            new(FlagKind.Number, "rev", "Replay the changes from this revision on, instead of copying the keys")
+            {
+                IsOfEtcd36 = true,
+                AlsoCalled = "revision",
+            },
             new(FlagKind.Unsigned, "max-txn-ops", "Most operations in one transaction (0: as many as the destination accepts)")
             {
                 IsOfEtcd36 = true,

@@ -28,6 +28,7 @@ internal static partial class TxnCommand
         V3Exit.Require(call.Arguments.Count == 0, "txn command does not accept argument");
         using var session = new V3Session(call, waitsForever: true);
         var client = await session.ConnectAsync();
+        await session.RequireMemberAsync(client);
         var (input, txn) = (new LineReader(call.Console.Input), new TxnRequest());
         await ReadAsync("compares:", line => txn.Compare.Add(ParseCompare(line)));
         await ReadAsync("success requests (get, put, del):", line => txn.Success.Add(ParseRequest(call, line)));
@@ -61,6 +62,8 @@ internal static partial class TxnCommand
         var flags = new ParsedFlags([.. path.Command.Flags.Where(static flag => !flag.IsOfNetcd)]);
         return path.IsRoot || PosixFlagParser.Parse(words, flags) is not null
             ? throw Invalid($"invalid txn request: {line}")
+            : !call.IsEtcdctl && Mistakes.FindSurplus(path.Command, $"netcdctl {path.Command.Name}", flags) is { } surplus
+                ? throw Invalid(surplus)
             : path.Command.Name switch
             {
                 "put" => new RequestOp { RequestPut = V3KeyCommands.PutRequestOf(flags, () => ByteString.Empty) },

@@ -42,7 +42,7 @@ internal static class V3KeyCommands
             new(FlagKind.Number, "max-create-rev", "Maximum create revision") { IsOfEtcd36 = true },
             new(FlagKind.Number, "min-mod-rev", "Minimum modification revision") { IsOfEtcd36 = true },
             new(FlagKind.Number, "max-mod-rev", "Maximum modification revision") { IsOfEtcd36 = true },
-            new(FlagKind.Switch, "stream", "Use the RangeStream RPC") { IsOfEtcd36 = true, SkipsCompletion = true },
+            new(FlagKind.Switch, "stream", "Use the RangeStream RPC") { IsOfEtcd36 = true },
             .. PastGet.Flags,
         ],
         Run = GetAsync,
@@ -77,13 +77,10 @@ internal static class V3KeyCommands
             new(FlagKind.Switch, "ignore-value", "updates the key using its current value"),
             new(FlagKind.Switch, "ignore-lease", "updates the key using its current lease"),
         ],
+        SurplusAdvice = static _ => "Put a value that has blanks in quotes",
         Run = call =>
         {
-            var request = PutRequestOf(call.Flags, () =>
-            {
-                call.Console.IsInputConsumed = true;
-                return ByteString.FromStream(call.Console.Input);
-            });
+            var request = PutRequestOf(call);
             return V3Session.RunAsync(call, waitsForever: false, client => client.Keys.PutAsync(request), KeyResults.Of);
         },
     };
@@ -101,7 +98,14 @@ internal static class V3KeyCommands
         Run = call =>
         {
             var request = DeleteRequestOf(call.Flags, call.Console.Errors);
-            return V3Session.RunAsync(call, waitsForever: false, client => client.Keys.DeleteAsync(request), KeyResults.Of);
+            return V3Session.RunAsync(call, waitsForever: false, DeleteAsync, KeyResults.Of);
+
+            async Task<DeleteRangeResponse> DeleteAsync(NetcdV3Client client)
+            {
+                var response = await client.Keys.DeleteAsync(request);
+                await (response.Deleted == 0 ? call.OnNothingFound() : Task.CompletedTask);
+                return response;
+            }
         },
     };
 
@@ -179,6 +183,12 @@ internal static class V3KeyCommands
         var other => throw V3Exit.Error(V3Exit.BadFeature, $"unknown consistency flag {GoStrings.Quote(other)}"),
     };
 
+    public static PutRequest PutRequestOf(Invocation call) => PutRequestOf(call.Flags, () =>
+    {
+        call.Console.IsInputConsumed = true;
+        return ByteString.FromStream(call.Console.Input);
+    });
+
     public static PutRequest PutRequestOf(ParsedFlags flags, Func<ByteString> readInput)
     {
         var (arguments, keepsValue) = (flags.Arguments, flags.Switch("ignore-value"));
@@ -238,13 +248,23 @@ internal static class V3KeyCommands
             call.Flags.Arguments = [""]; // The prefix will be found.
         }
 
+        if (!call.IsEtcdctl && call.Global.Text("write-out") == "yaml")
+        {
+            PosixFlagParser.Parse(["--write-out=simple", "--decode", "--", .. call.Arguments], call.Flags);
+        }
+
         var request = RangeRequestOf(call.Flags);
         return PastGet.Flags.AreGiven(call)
             ? PastGet.RunAsync(call, request)
             : V3Session.RunAsync(call, waitsForever: false, ReadAsync, response => KeyResults.Of(call, request, response));
 
-        Task<RangeResponse> ReadAsync(NetcdV3Client client) => call.Flags.Switch("stream")
-            ? client.Keys.RangeByStreamAsync(request, CancellationToken.None)
-            : client.Keys.RangeAsync(request);
+        async Task<RangeResponse> ReadAsync(NetcdV3Client client)
+        {
+            var response = await (call.Flags.Switch("stream")
+                ? client.Keys.RangeByStreamAsync(request, CancellationToken.None)
+                : client.Keys.RangeAsync(request));
+            await (response.Count == 0 ? call.OnNothingFound() : Task.CompletedTask);
+            return response;
+        }
     }
 }

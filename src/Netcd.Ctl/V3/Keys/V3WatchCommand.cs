@@ -23,7 +23,7 @@ internal static class V3WatchCommand
         [
             new(FlagKind.Switch, "interactive, i", "Interactive mode"),
             new(FlagKind.Switch, "prefix", "Watch on a prefix if prefix is set"),
-            new(FlagKind.Number, "rev", "Revision to start watching"),
+            new(FlagKind.Number, "rev", "Revision to start watching") { AlsoCalled = "revision" },
             new(FlagKind.Switch, "prev-kv", "get the previous key-value pair before the event happens"),
             new(FlagKind.Switch, "progress-notify", "get periodic watch progress notification from server"),
         ],

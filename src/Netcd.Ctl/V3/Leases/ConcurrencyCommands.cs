@@ -22,7 +22,7 @@ internal static class ConcurrencyCommands
         Arguments = "<lockname> [exec-command arg1 arg2 ...]",
         Flags =
         [
-            new(FlagKind.Number, "ttl", "timeout for session", "10"),
+            new(FlagKind.Number, "ttl", "timeout for session", "10") { Unit = TimeSpan.FromSeconds(1) },
             new(FlagKind.Switch, "stop-on-loss", "Terminate the command if the lock is lost", "true") { IsOfNetcd = true },
         ],
         Run = call =>

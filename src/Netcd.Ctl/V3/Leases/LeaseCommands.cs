@@ -37,7 +37,8 @@ internal static class LeaseCommands
     private static Task<int> GrantAsync(Invocation call)
     {
         V3Exit.Require(call.Arguments.Count == 1, "lease grant command needs TTL argument");
-        var ttl = GoStrings.ParseInt(call.Arguments[0], radix: 10, problem => V3Exit.Usage($"bad TTL ({problem})"));
+        var seconds = call.IsEtcdctl ? call.Arguments[0] : Durations.InUnits(call.Arguments[0], TimeSpan.FromSeconds(1));
+        var ttl = GoStrings.ParseInt(seconds, radix: 10, problem => V3Exit.Usage($"bad TTL ({problem})"));
         return V3Session.RunAsync(
             call,
             waitsForever: false,

@@ -89,6 +89,7 @@ internal static class V3UserCommands
         var name = NameOf(call, "get");
         using var session = new V3Session(call, waitsForever: true);
         var client = await session.ConnectAsync();
+        await session.RequireMemberAsync(client);
         var user = await client.Auth.UserGetAsync(new() { Name = name });
         if (!call.Flags.Switch("detail"))
         {

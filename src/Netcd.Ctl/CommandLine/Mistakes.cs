@@ -13,17 +13,16 @@ internal static class Mistakes
     /// <param name="parent">The program or the group that they name.</param>
     public static string UnknownCommand(string word, string path, Command parent)
     {
-        var names = parent.Subcommands.Select(static command => command.Name);
-        string[] nested =
+        var nested = parent.Subcommands.Where(command => command.Subcommands.Any(inner => inner.Name == word));
+        string?[] names =
         [
-            .. from command in parent.Subcommands
-               where command.Subcommands.Any(inner => inner.Name == word)
-               select $"{command.Name} {word}",
+            FindNearest(word, parent.Subcommands.Select(static command => command.Name)),
+            .. nested.Select(command => $"{command.Name} {word}"),
         ];
-        var nearest = nested is [] ? FindNearest(word, names) : string.Join("\" or \"", nested);
+        var nearest = string.Join("\" or \"", names.OfType<string>());
         var list = path.Contains(' ', StringComparison.Ordinal) ? $"{path} --help" : $"{path} help all";
         return $"{path} has no command {GoStrings.Quote(word)}. "
-            + (nearest is null ? $"\"{list}\" lists its commands." : $"Did you mean \"{nearest}\"?");
+            + (nearest == "" ? $"\"{list}\" lists its commands." : $"Did you mean \"{nearest}\"?");
     }
 
     /// <summary>Leaves out a value after <c>=</c>, which may be a password.</summary>

@@ -201,7 +201,7 @@ internal static class ClusterApi
         async Task<bool> IsV3OpenAsync() => await v2.Statistics.GetNetcdInfoAsync(stop) is { IsV3AuthEnabled: false };
     }
 
-    private static async Task<bool> OrFalseAsync(Task<bool> answer)
+    public static async Task<bool> OrFalseAsync(Task<bool> answer)
     {
         try
         {

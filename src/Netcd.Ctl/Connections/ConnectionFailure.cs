@@ -11,23 +11,29 @@ namespace Netcd.Ctl.Connections;
 internal static class ConnectionFailure
 {
     private const string Prefix = "Error:  ";
+    private const string NoMember = "no member accepts connections";
 
     /// <summary>Gives the error of one of netcdctl's own commands that message and its exit code. Lines before it stay.</summary>
     public static CommandException Unify(Invocation call, CommandException error) => Describe(call, error) is { } cause
-        ? new(ExitCode.BadConnection, $"{error.Message[..Math.Max(0, error.Message.IndexOf(Prefix, StringComparison.Ordinal))]}{Prefix}{cause}")
+        ? new(ExitCode.BadConnection, $"{(error.Message.Split(Prefix) is [var before, _, ..] ? before : "")}{Prefix}{cause}")
         : error;
 
     /// <summary>Returns null for any other failure, and for a write that may have been applied.</summary>
     public static string? Describe(Invocation call, Exception? failure) => failure switch
     {
         ClusterUnavailableException { MayBeDone: true } or NetcdV3Exception { MayHaveBeenApplied: true } or null => null,
-        NetcdV3Exception refused when refused.Message.StartsWith("etcdserver: authentication failed", StringComparison.Ordinal) =>
-            $"{refused.Message}. Check --user and its password.",
-        ClusterUnavailableException { Failures: var all } when all.Select(one => Describe(call, one.Endpoint, one.Exception)).ToArray()
-            is var causes => causes.Contains(null) ? null : causes.MinBy(static cause => cause!.StartsWith("no ", StringComparison.Ordinal)),
+        _ when V3Probe.IsWrongPassword(failure) => $"{failure.Message}. Check --user and its password.",
+        ClusterUnavailableException unavailable => Describe(call, unavailable.Failures),
         NetcdV3Exception { Endpoint: { } endpoint, InnerException: { } cause and not NetcdV3Exception } => Describe(call, endpoint, cause),
         _ => Describe(call, failure.InnerException),
     };
+
+    /// <summary>A member that is there says more than one that is missing.</summary>
+    private static string? Describe(Invocation call, IEnumerable<EndpointFailure> failures)
+    {
+        string?[] causes = [.. failures.Select(failure => Describe(call, failure.Endpoint, failure.Exception))];
+        return causes.Contains(null) ? null : causes.MinBy(static cause => cause!.StartsWith(NoMember, StringComparison.Ordinal));
+    }
 
     private static string? Describe(Invocation call, Uri endpoint, Exception failure)
     {
@@ -39,11 +45,11 @@ internal static class ConnectionFailure
             SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "connection refused",
             SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain } => "no such host",
             SocketException { SocketErrorCode: SocketError.HostUnreachable or SocketError.NetworkUnreachable } => "no route to host",
-            SocketException { SocketErrorCode: SocketError.AddressNotAvailable } when endpoint.Scheme is "unix" or "unixs" => "no such file",
+            SocketException when endpoint.Scheme == "unix" => "no such socket",
             TimeoutException => "i/o timeout",
             _ => null,
         };
-        return missing is not null ? $"no member accepts connections at {place}: {missing}. Start one, or give others with --endpoints."
+        return missing is not null ? $"{NoMember} at {place}: {missing}. Start one, or give others with --endpoints."
             : tls?.StartsWith("x509: ", StringComparison.Ordinal) == true
                 ? $"the certificate of the member at {place} is not trusted: {tls}. Check --cacert, the endpoint's name and the clock."
             : tls?.StartsWith("tls: ", StringComparison.Ordinal) == true ? $"TLS has failed at {place}: {tls}."

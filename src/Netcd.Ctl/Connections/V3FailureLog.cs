@@ -17,13 +17,28 @@ internal sealed class V3FailureLog(Invocation call)
     /// <summary>The time at which each failure first occurred; null once it is reported.</summary>
     private readonly Dictionary<string, long?> _failures = [];
 
+    private readonly Dictionary<Uri, NetcdV3Exception> _lastOfEndpoint = [];
+
+    /// <summary>Counts the endpoints at which the last attempt has found no member, or a bad certificate.</summary>
+    public int CountUnreachable()
+    {
+        lock (_failures)
+        {
+            return _lastOfEndpoint.Values.Count(failure => ConnectionFailure.Describe(call, failure) is not null);
+        }
+    }
+
     public void Add(NetcdV3Exception failure)
     {
         var reason = failure.InnerException is { } cause ? TlsErrorMessages.ToGoMessage(cause) : null;
         var text = $"{failure.Endpoint?.OriginalString}: {reason ?? failure.Message}";
         lock (_failures)
         {
-            call.LastFailure.Value = failure is { Status: StatusCode.DeadlineExceeded, Endpoint: null } ? call.LastFailure.Value : failure;
+            if (failure.Endpoint is { } endpoint)
+            {
+                call.LastFailure.Value = _lastOfEndpoint[endpoint] = failure;
+            }
+
             if (failure.MayHaveBeenApplied)
             {
                 if (_failures.Count < FailuresMax && _failures.TryAdd($"write to {text}", null))

@@ -33,6 +33,27 @@ internal static class V3Probe
             return client.Options;
         });
 
+    /// <summary>For a command that shows a guest less, and works without a quorum: a wrong password must not pass for that.</summary>
+    /// <exception cref="NetcdV3Exception">v3 refuses the login, and v2 has no users of its own that it could be for.</exception>
+    public static async Task RefuseWrongPasswordAsync(NetcdClientOptions options)
+    {
+        try
+        {
+            await (options.UserName is null ? Task.CompletedTask : LoginAsync(options).WaitAsync(options.RequestTimeout, options.Time));
+        }
+        catch (Exception failure) when (failure is NetcdV3Exception or TimeoutException)
+        {
+            using var v2 = new NetcdClient(options with { UserName = null });
+            if (IsWrongPassword(failure) && !await ClusterApi.OrFalseAsync(v2.Auth.IsEnabledAsync()))
+            {
+                throw;
+            }
+        }
+    }
+
+    public static bool IsWrongPassword(Exception failure) =>
+        failure is NetcdV3Exception && failure.Message.StartsWith("etcdserver: authentication failed", StringComparison.Ordinal);
+
     /// <summary>Returns whether a login may help. A user is "not found" if the client certificate names none.</summary>
     public static bool IsDenied(NetcdV3Exception refused) =>
         refused.Message is V3Errors.UserEmpty or V3Errors.PermissionDenied or "etcdserver: user name not found";

@@ -85,18 +85,17 @@ internal sealed class V3Session : IDisposable
             return; // A login has a timeout of its own.
         }
 
-        using var timeout = new CancellationTokenSource(_call.Global.Duration("command-timeout"), _call.Clock);
-        try
+        var status = (Task)client.Maintenance.StatusAsync();
+        do
         {
-            await client.Maintenance.StatusAsync(cancellationToken: timeout.Token);
+            await status.WaitAsync(_call.Global.Duration("command-timeout"), _call.Clock)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // A refusal shows that there is a member.
         }
-        catch (OperationCanceledException) when (ConnectionFailure.Describe(_call, _call.LastFailure.Value) is not null)
+        while (!status.IsCompleted && _failures.CountUnreachable() < client.Options.Endpoints.Distinct().Count());
+
+        if (!status.IsCompleted)
         {
             throw new NetcdV3Exception(StatusCode.DeadlineExceeded, DeadlineExceeded);
-        }
-        catch (Exception failure) when (failure is OperationCanceledException or NetcdV3Exception)
-        {
-            // There is a member.
         }
     }
 

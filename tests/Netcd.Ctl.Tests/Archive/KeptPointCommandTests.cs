@@ -39,6 +39,7 @@ public sealed class KeptPointCommandTests : ContinuousBackupTest
 
         Assert.Equal(2, (long?)JsonNode.Parse(await SucceedAsync("archive", "list", "-w", "json"))?["revision"]);
         await SucceedAsync("archive", "verify", "--kept", "v1.2");
+        Assert.Matches(@"^.* app/a\b.*\n$", await SucceedAsync("archive", "changes", "app/", "--kept", "v1.2"));
         string[] restore = ["restore", "--output-dir", Folder.Child("new")];
         await AssertFailsAsync("only kept points", restore);
         await AssertFailsAsync("is only", [.. restore, "--kept", "v1.2", "--at", "0s"]);

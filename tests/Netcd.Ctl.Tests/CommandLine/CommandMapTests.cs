@@ -1,27 +1,16 @@
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
-using Netcd.Ctl.Dispatch;
-using Netcd.Ctl.Output;
-using Netcd.Ctl.V3;
 
 namespace Netcd.Ctl.Tests.CommandLine;
 
 public sealed class CommandMapTests
 {
-    private static readonly Command[] V2 = Program.V2Commands("netcdctl");
-    private static readonly Command V3 = V3Commands.Etcdctl("netcdctl", () => new Command("netcdctl", ""));
-
-    public static TheoryData<string> OwnCommands =>
-    [
-        .. V2.Where(command => !command.IsEtcdctlCommand).SelectMany(command => command.Subcommands.Count == 0
-            ? [command.Name]
-            : command.Subcommands.Select(inner => $"{command.Name} {inner.Name}")),
-    ];
+    public static TheoryData<string> OwnCommands => [.. Declared.Own.Keys];
 
     [Fact]
     public void Every_command_is_in_exactly_one_group() =>
         Assert.Equal(
-            V2.Concat(V3.Subcommands).Select(command => command.Name).Distinct().Order(),
+            Declared.V2Table.Subcommands.Concat(Declared.V3Table.Subcommands).Select(command => command.Name).Distinct().Order(),
             CommandMap.Groups.SelectMany(group => group.Rows).Select(row => row.Name).Order());
 
     [Theory, MemberData(nameof(OwnCommands))]
@@ -32,51 +21,74 @@ public sealed class CommandMapTests
         Assert.NotEmpty(examples);
         foreach (var example in examples)
         {
-            using var output = new StringWriter();
-            using var console = new Terminal(Stream.Null, output, output);
-            var tool = new CommandLineTool("netcdctl", version: "", [.. V2.Select(WithoutEffect)], GlobalFlags.All, GlobalFlags.Extra);
-            await tool.RunAsync(example.Split(' ')[1..], console, new Dictionary<string, string>());
-            Assert.Equal("parsed", output.ToString());
-            Assert.Contains(example, await HelpAsync("netcdctl", api: "", path.Split(' ')), StringComparison.Ordinal);
-            Assert.DoesNotContain("EXAMPLE", await HelpAsync("etcdctl", api: "2", path.Split(' ')), StringComparison.Ordinal);
+            var global = new ParsedFlags([.. GlobalFlags.All, .. GlobalFlags.Extra]);
+            var (found, values, _) = OwnLine.Parse(Declared.V2Table, example.Split(' ')[1..], global, static _ => Declared.V2Table);
+            Assert.True(values.Has("namespace") || values.Arguments.Count >= found.Command.Arguments.Count('<'), example);
+            Assert.All(
+                found.Command.Flags.Where(flag => flag.Choices.Count > 0 && values.IsGiven(flag.Name)),
+                flag => Assert.Contains(values.Text(flag.Name), flag.Choices));
+            Assert.Contains(example, await HelpAsync("netcdctl", api: "", $"{path} --help"), StringComparison.Ordinal);
+            Assert.DoesNotContain("EXAMPLE", await HelpAsync("etcdctl", api: "2", $"{path} --help"), StringComparison.Ordinal);
         }
     }
 
     [Theory]
-    [InlineData("", "--total-timeout", "A simple command line client for etcd3.")]
-    [InlineData("2", "--total-timeout", "A simple command line client for etcd.")]
-    [InlineData("3", "--command-timeout", "A simple command line client for etcd3.")]
-    public async Task Only_netcdctl_shows_the_map_and_then_the_flags_of_the_chosen_API(string api, string flag, string etcdctlUsage)
+    [InlineData("", "--help")]
+    [InlineData("", "help")]
+    [InlineData("2", "-h")]
+    [InlineData("3", "help")]
+    [InlineData("3", "--help")]
+    public async Task The_first_screen_is_short_and_has_what_people_come_for(string api, string line)
     {
-        var help = await HelpAsync("netcdctl", api, []);
-        var etcdctl = await HelpAsync("etcdctl", api, []);
+        var help = await HelpAsync("netcdctl", api, line);
+
+        Assert.InRange(help.Count('\n'), 1, 60);
+        Assert.All(
+            ["   put ", "KUBERNETES", "continuous backup", "--user ", "--cacert ", "--api ", "help all", "help --api 2"],
+            word => Assert.Contains(word, help, StringComparison.Ordinal));
+        Assert.All(["DEPRECATED", "   setdir ", "--total-timeout"], word => Assert.DoesNotContain(word, help, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("", "help all")]
+    [InlineData("3", "help all")]
+    [InlineData("", "help --api 3")]
+    public async Task All_commands_and_options_are_one_step_away(string api, string line)
+    {
+        var help = await HelpAsync("netcdctl", api, line);
 
         Assert.All(CommandMap.Groups.SelectMany(group => group.Rows), row => Assert.Contains($"\n   {row.Name} ", help));
         Assert.All(CommandMap.Examples, example => Assert.Contains($"$ netcdctl {example}\n", help));
-        Assert.Contains(flag, help);
-        Assert.Contains($"etcdctl - {etcdctlUsage}", etcdctl);
-        Assert.DoesNotContain("netcdctl", etcdctl);
+        Assert.All(V3GlobalFlags.All, flag => Assert.Contains($"   --{flag.Name}", help));
     }
 
-    private static async Task<string> HelpAsync(string name, string api, string[] words)
+    [Fact]
+    public async Task So_are_those_of_v2() => Assert.Matches(
+        "(?s)   get .*   setdir .*--total-timeout", await HelpAsync("netcdctl", api: "", "help --api 2"));
+
+    [Theory]
+    [InlineData("", "A simple command line client for etcd3.")]
+    [InlineData("2", "A simple command line client for etcd.")]
+    [InlineData("3", "A simple command line client for etcd3.")]
+    public async Task The_name_etcdctl_shows_the_help_of_that_tool(string api, string usage)
     {
-        var variables = new Dictionary<string, string> { ["ETCDCTL_API"] = api };
-        var result = await Netcdctl.RunAsync(name, [.. words, "--help"], input: "", variables);
+        var help = await HelpAsync("etcdctl", api, "--help");
+
+        Assert.Contains($"etcdctl - {usage}", help);
+        Assert.DoesNotContain("netcdctl", help);
+    }
+
+    [Theory]
+    [InlineData("", "3.5")]
+    [InlineData("3", "3.5")]
+    [InlineData("2", "2")]
+    public async Task The_version_flag_names_the_default_API(string api, string expected) =>
+        Assert.EndsWith($"API version: {expected}\n", await HelpAsync("netcdctl", api, "--version"), StringComparison.Ordinal);
+
+    private static async Task<string> HelpAsync(string name, string api, string line)
+    {
+        var result = await Netcdctl.RunAsync(name, line.Split(' '), input: "", new Dictionary<string, string> { ["ETCDCTL_API"] = api });
         Assert.Equal(0, result.ExitCode);
         return result.Output;
     }
-
-    private static Command WithoutEffect(Command command) => command with
-    {
-        Subcommands = [.. command.Subcommands.Select(WithoutEffect)],
-        Run = call =>
-        {
-            Assert.True(call.Arguments.Count >= command.Arguments.Count('<'), $"The example lacks {command.Arguments}.");
-            Assert.All(
-                command.Flags.Where(flag => flag.Choices.Count > 0 && call.Flags.IsGiven(flag.Name)),
-                flag => Assert.Contains(call.Flags.Text(flag.Name), flag.Choices));
-            call.Console.Output.Write("parsed");
-            return Task.FromResult(0);
-        },
-    };
 }

@@ -13,6 +13,6 @@ public sealed class HugeNumberTests
     [InlineData("set", "--ttl", "9223372036854775807", "/a", "b")]
     public async Task Huge_durations_are_accepted(params string[] command) => Assert.StartsWith(
         "Error:  client: etcd cluster is unavailable or misconfigured; error #0: dial tcp",
-        (await Netcdctl.RunAsync("netcdctl", ["--endpoints", DeadEndpoint, .. command], input: "")).Errors,
+        (await Netcdctl.RunAsync("netcdctl", ["--api=2", "--endpoints", DeadEndpoint, .. command], input: "")).Errors,
         StringComparison.Ordinal);
 }

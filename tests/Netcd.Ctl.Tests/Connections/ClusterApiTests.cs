@@ -97,7 +97,7 @@ public sealed class ClusterApiTests : IDisposable
     {
         var result = await Netcdctl.RunAtAsync($"http://127.0.0.1:{FreePorts.Take()}", "watch", "/k");
 
-        Assert.Equal(2, result.ExitCode);
+        Assert.Equal(1, result.ExitCode);
     }
 
     [Fact]

@@ -11,17 +11,20 @@ public sealed class CompletionTests
     {
         { "mem", "member" },
         { "member ", "add list promote remove update" },
-        { "--endpoints http://127.0.0.1:1 user gr", "grant grant-role" },
+        { "--endpoints http://127.0.0.1:1 user gr", "grant-role" },
         { "--output ", "extended json simple" },
-        { "ls -", "--quorum --recursive --sort --tree -p" },
+        { "ls --t", "--tree" },
+        { "du --ca", "--cacert" },
+        { "get /a --ca", "--cacert" },
+        { "get /a -w j", "json" },
         { "exec-watch --q", "--queue" },
         { "get /a --pr", "--prefix --print-value-only" },
         { "get /a --prefix --q", "--quorum" },
         { "snapshot ", "restore save status" },
         { "endpoint status --c", "--cacert --cert --cluster --command-timeout" },
         { "put a b --write-out ", "fields json protobuf simple table" },
-        { "get member --s", "--sort --sort-by" }, // A key may have the same name as a command.
-        { "user list --", "" },
+        { "get member --so", "--sort --sort-by" }, // A key may have the same name as a command.
+        { "user list --u", "--user" },
         { "completion po", "powershell" },
         { "help mem", "member" },
     };
@@ -60,9 +63,9 @@ public sealed class CompletionTests
         foreach (var (typed, completed) in new[]
         {
             ("mem\t", "[member]"),
-            ("--endpoints http://127.0.0.1:1 user gr\t", "[--endpoints http://127.0.0.1:1 user grant]"),
+            ("--endpoints http://127.0.0.1:1 user gr\t", "[--endpoints http://127.0.0.1:1 user grant-role]"),
             ("exec-watch --q\t", "[exec-watch --queue]"),
-            ("--output js\t get member --s\t", "[--output json get member --sort]"),
+            ("--output js\t get member --so\t", "[--output json get member --sort]"),
             ($"--password-file {directory.Path}/.zshr\t", $"[--password-file {directory.Path}/.zshrc]"),
         })
         {

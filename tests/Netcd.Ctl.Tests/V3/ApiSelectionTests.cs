@@ -31,6 +31,7 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
     [InlineData("netcdctl undo /k --revision 2 --backup-url none", "Error:  there is no backup at none.\n")] // The backup decides.
     [InlineData("netcdctl archive changes /k --backup-url none", "Error:  there is no backup at none.\n")]
     [InlineData("netcdctl --password-file --hex get /k", Both)] // A value is no flag.
+    [InlineData("ETCDCTL_API=2 netcdctl get /k --user a:b -w simple", "two\n")]
     [InlineData("netcdctl get /k -- --prefix", Both)]
     [InlineData("netcdctl --cacert= get /k", Both)] // netcdctl's v2 commands have this flag; those of etcdctl do not.
     [InlineData("etcdctl --cacert= get /k", "Error: empty string is passed to --cacert option\n")]
@@ -60,7 +61,7 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
     [InlineData("ETCDCTL_API=3 etcdctl ls /k", "/k\n")]
     [InlineData("ETCDCTL_API=4 etcdctl get /k", "unsupported API version: 4\n")]
     [InlineData("netcdctl snapshot safe x",
-        "Error: unknown command \"safe\" for \"netcdctl snapshot\"; netcdctl snapshot --help lists the commands\n")]
+        "Error: netcdctl snapshot has no command \"safe\". Did you mean \"save\"?\n")]
     public async Task The_command_the_variable_and_the_flags_choose_the_API(string line, string expected)
     {
         await server.RunAsync("netcdctl set /k two");
@@ -83,7 +84,7 @@ public sealed class ApiSelectionTests(V3CtlServer server) : IClassFixture<V3CtlS
     [Fact]
     public async Task A_global_flag_of_v3_does_not_overrule_the_variable()
     {
-        var result = await server.RunAsync("ETCDCTL_API=2 netcdctl --user root:p auth enable");
+        var result = await server.RunAsync("ETCDCTL_API=2 etcdctl --user root:p auth enable");
 
         Assert.Equal((1, "flag provided but not defined: -user\n"), (result.ExitCode, result.Errors));
     }

@@ -48,6 +48,30 @@ public sealed class SwapCheckTests : IDisposable
         AssertReport(await CheckAsync(options), 1, "is damaged at byte");
     }
 
+    [Fact]
+    public async Task The_members_that_a_restore_by_etcdctl_34_leaves_in_the_backend_database_are_not_asked_for()
+    {
+        var (old, file) = (new ServerOptions { Name = "old", DataDir = _folder.Child("old") }, _folder.Child("old.db"));
+        var options = new ServerOptions { DataDir = _folder.Child("data") };
+        using (await ServerProcess.StartAsync(TestServers.Etcd, old))
+        {
+            await EtcdctlV3.RunAsync(old, "snapshot", "save", file);
+        }
+
+        await EtcdctlV3.RunAsync(
+            old, "snapshot", "restore", file, "--data-dir", options.DataDir, "--name", options.Name,
+            "--initial-cluster", $"{options.Name}={options.PeerUrl}", "--initial-advertise-peer-urls", options.PeerUrl);
+        using (var etcd = await ServerProcess.StartAsync(TestServers.Etcd, options))
+        {
+            await etcd.StopAsync();
+        }
+
+        var report = await CheckAsync(options);
+
+        AssertReport(report, 0, "it seems stopped");
+        Assert.DoesNotContain(old.PeerUrl, report.Output, StringComparison.Ordinal);
+    }
+
     private static void AssertReport(ChildProcess.ExitResult run, int status, params string[] texts)
     {
         Assert.True(run.Status == status && run.Errors.Length == 0, $"{run}");

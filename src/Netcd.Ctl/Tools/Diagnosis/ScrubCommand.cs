@@ -28,6 +28,7 @@ internal static class ScrubCommand
     {
         using var cluster = await V2Session.OpenAsync(call);
         var members = await ListAsync(call, cluster);
+        await V3Probe.RefuseWrongPasswordAsync(cluster.Options);
         var meter = call.Console.Progress.Current?.BeginPart("their reads", bytes: null);
         var results = await Task.WhenAll(members.Select(member => AskAsync(cluster.Options, member, call.Flags.Switch("now"), meter)));
         foreach (var (member, (report, problem)) in members.Zip(results))

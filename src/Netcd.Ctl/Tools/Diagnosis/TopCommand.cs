@@ -33,6 +33,7 @@ internal static class TopCommand
         using var interrupted = new CtrlCHandler();
         using var cluster = await V2Session.OpenAsync(call);
         var options = cluster.Options;
+        await V3Probe.RefuseWrongPasswordAsync(options);
         var interval = TimeSpan.FromSeconds(Math.Clamp(call.Flags.Number("interval"), 1, 3600));
         var before = new Dictionary<string, MemberSample>();
         IReadOnlyList<ClusterMember> members = [];

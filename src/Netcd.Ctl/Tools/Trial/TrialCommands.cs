@@ -76,6 +76,7 @@ internal static class TrialCommands
         try
         {
             using var cluster = await TrialCluster.OpenAsync(options);
+            await V3Probe.RefuseWrongPasswordAsync(options);
             return await run(call, cluster);
         }
         catch (NetcdV3Exception problem) when (problem.Message == V3Errors.Learner)

@@ -89,7 +89,7 @@ internal sealed class DiskUsageCommand(Invocation call, string prefix)
         }
         catch (NetcdException problem) when (FailureMessages.IsFinal(problem))
         {
-            throw new CommandException(ExitCode.BadConnection, FailureMessages.Describe(call, problem));
+            throw new CommandException(ExitCode.BadConnection, FailureMessages.Describe(call, problem), problem);
         }
         catch (NetcdException problem)
         {
@@ -120,7 +120,7 @@ internal sealed class DiskUsageCommand(Invocation call, string prefix)
             Print("v3", counter);
             return true;
         }
-        catch (NetcdV3Exception problem)
+        catch (NetcdV3Exception problem) when (!V3Probe.IsWrongPassword(problem))
         {
             call.Console.Errors.WriteLine($"The v3 keys are not counted: {problem.Message}");
             return false;

@@ -50,12 +50,7 @@ internal sealed class ParsedFlags(IReadOnlyList<CommandFlag> flags)
             return Global.Set(flag, name, value);
         }
 
-        value = !IsOwnGrammar ? value
-            : flag.Unit is { } unit ? Durations.InUnits(value, unit)
-            : flag.Kind == FlagKind.Duration && !GoDuration.TryParse(value, out _)
-                && Durations.InUnits(value, TimeSpan.FromSeconds(1)) is var seconds && GoDuration.TryParse($"{seconds}s", out _)
-                && seconds is [.., >= '0' and <= '9'] ? $"{seconds}s"
-            : value;
+        value = IsOwnGrammar ? InOwnSpelling(flag, value) : value;
         var problem = flag.Kind switch
         {
             FlagKind.Switch when !GoParsing.TryParseBool(Encoding.UTF8.GetBytes(value), out _) => "parse error",
@@ -99,6 +94,14 @@ internal sealed class ParsedFlags(IReadOnlyList<CommandFlag> flags)
             : throw new FormatException($"--{name} has no default that is a duration.");
 
     public IReadOnlyList<string> List(string name) => _given.GetValueOrDefault(GetFlag(name), []);
+
+    /// <summary>Converts a duration to the number that a flag counts, and bare seconds or days to a duration of Go.</summary>
+    private static string InOwnSpelling(CommandFlag flag, string value) =>
+        flag.Unit is { } unit ? Durations.InUnits(value, unit)
+        : flag.Kind != FlagKind.Duration || value == "" || GoDuration.TryParse(value, out _) ? value
+        : value.All(char.IsAsciiDigit) ? $"{value}s"
+        : Durations.Parse(value) is { } time ? $"{(long)time.TotalSeconds}s"
+        : value;
 
     private CommandFlag? FindOwn(string name) =>
         flags.FirstOrDefault(flag => flag.AllNames.Contains(name)) ?? (Aliases.TryGetValue(name, out var other) ? FindOwn(other) : null);

@@ -115,10 +115,14 @@ internal static class ClusterApi
     {
         try
         {
+            // A netcd member whose v3 users have closed v2 reports every refused request as an attempt to bypass them, except this one.
+            var hasKeys = await HasV3AuthAsync(client, timeout)
+                ? (await client.Keys.GetAsync("/", timeout)).Node.Nodes.Count > 0
+                : await client.Keys.HasKeysAsync("/", timeout);
+
             // No listing shows a hidden key at the top level, but the command names the one that matters.
-            var hidden = V2KeyInvocation.Clean(key) is ['/', '_', ..] path ? path : null;
-            return await client.Keys.HasKeysAsync("/", timeout) || (hidden is not null && await client.Keys.HasKeysAsync(hidden, timeout))
-                || await HasV2UsersAsync(client, timeout) ? Use.Used : Use.Empty;
+            hasKeys = hasKeys || (V2KeyInvocation.Clean(key) is ['/', '_', ..] hidden && await client.Keys.HasKeysAsync(hidden, timeout));
+            return hasKeys || await HasV2UsersAsync(client, timeout) ? Use.Used : Use.Empty;
         }
         catch (NetcdException denied) when (denied.StatusCode is HttpStatusCode.Unauthorized)
         {
@@ -128,6 +132,19 @@ internal static class ClusterApi
         catch (NetcdException problem) when (LacksV2(problem))
         {
             return Use.NotServed;
+        }
+    }
+
+    /// <summary>Passes on that no member responds, so that the next request does not wait for the same ones.</summary>
+    private static async Task<bool> HasV3AuthAsync(NetcdClient client, CancellationToken timeout)
+    {
+        try
+        {
+            return await client.Statistics.GetNetcdInfoAsync(timeout) is { IsV3AuthEnabled: true };
+        }
+        catch (NetcdException problem) when (problem is not ClusterUnavailableException)
+        {
+            return false;
         }
     }
 

@@ -49,7 +49,7 @@ internal static class ConnectionFailure
             TimeoutException => "i/o timeout",
             _ => null,
         };
-        return missing is not null ? $"{NoMember} at {place}: {missing}. Start one, or give others with --endpoints."
+        return missing is not null ? $"{NoMember} at {place}: {missing}. Check --endpoints, and that a member runs there."
             : tls?.StartsWith("x509: ", StringComparison.Ordinal) == true
                 ? $"the certificate of the member at {place} is not trusted: {tls}. Check --cacert, the endpoint's name and the clock."
             : tls?.StartsWith("tls: ", StringComparison.Ordinal) == true ? $"TLS has failed at {place}: {tls}."

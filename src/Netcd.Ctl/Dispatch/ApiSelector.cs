@@ -45,7 +45,8 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
                 ExitCode.BadArguments, $"only the v{(int)only} API can run this command line, so leave out --api {(int)named}");
         }
 
-        var question = new ClusterQuestion(InvocationOf(line, console, variables), words);
+        var call = InvocationOf(line, console, variables);
+        var question = new ClusterQuestion(call, words);
         var isAboutProgram = words is [] && !IsEtcdctl && flags.Exists(static flag => flag.Name is "version" or "v");
         var known = isAboutProgram ? EtcdApi.V2 : only ?? named ?? ApiChoice.OfVariable(variables) ?? FindApiOfSyntax(line)
             ?? (v2 is null or { Name: "completion" } ? words is [] && IsEtcdctl ? EtcdApi.V3 : EtcdApi.V2
@@ -54,7 +55,11 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
         if (known is { } api)
         {
             var selected = new Selection(v2, api == EtcdApi.V3, arguments, named);
-            return IsEtcdctl ? selected : selected with { OnNothingFound = () => question.NoteOtherApiAsync(api) };
+
+            // A flag that only v3 has may name another cluster than the one that the question would reach.
+            var isAskable = !IsEtcdctl
+                && line.Flags.TrueForAll(flag => !IsIn(v3Root.Flags, flag) || call.Global.Find(flag.Name) is not null);
+            return !isAskable ? selected : selected with { OnNothingFound = () => question.NoteOtherApiAsync(api) };
         }
 
         var (chosen, start) = await question.ChooseAsync(isPlainWatch: words is ["watch", _] && !arguments.Contains("--"));

@@ -78,6 +78,8 @@ public sealed class ClusterApiTests : IDisposable
 
         Assert.Contains(" peerURLs=", await SucceedAsync("endpoint health", "member list"), StringComparison.Ordinal);
         await SucceedAsync("put key value --user root:p");
+        Assert.Equal(1, (await RunAsync("get /_key")).ExitCode);
+        Assert.Equal(1, (await RunAsync("ls")).ExitCode);
 
         await _server!.StopAsync();
         Assert.DoesNotContain("auth_bypass", _server.Log, StringComparison.Ordinal);

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
-using Netcd.Client.V3.Messages;
 using Netcd.Client.V3.Transactions;
 
 namespace CountOnce;
@@ -10,17 +9,17 @@ namespace CountOnce;
 internal static class Counter
 {
     /// <summary>If this throws, the outcome may be unknown. Call it again with the same ID, within the hour.</summary>
-    public static async Task IncrementAsync(NetcdV3Client client, string key, string requestId)
+    public static async Task IncrementAsync(INetcdV3Client client, string key, string requestId)
     {
         var receipt = $"{key}/requests/{requestId}";
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                var hour = await client.Leases.GrantAsync(new LeaseGrantRequest { TTL = 3600 });
+                var hour = await client.GrantLeaseAsync(TimeSpan.FromHours(1));
                 await client.UpdateManyAsync([key, receipt], entries => entries[1] is not null
                     ? [] // An earlier attempt was applied.
-                    : [V3Operation.Put(key, Next(entries[0])), V3Operation.Put(receipt, "", hour.ID)]);
+                    : [V3Operation.Put(key, Next(entries[0])), V3Operation.Put(receipt, "", hour)]);
                 return;
             }
             catch (NetcdV3Exception failure) when (failure.IsTransient && attempt < 5)

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Netcd.Client.V3.Concurrency;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Leases;
@@ -52,6 +53,11 @@ public interface INetcdV3Client
     IAsyncEnumerable<V3WatchBatch> WatchAsync(
         V3KeyRange range, V3WatchOptions? options = null, CancellationToken cancellationToken = default);
 
+    /// <summary>Grants a lease that nobody renews. Its keys are deleted after the TTL, which is rounded up to seconds.</summary>
+    /// <returns>The lease ID.</returns>
+    Task<long> GrantLeaseAsync(TimeSpan ttl, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(GrantLeaseAsync)}.");
+
     /// <summary>Grants a lease and renews it in the background. The TTL is rounded up to seconds.</summary>
     Task<ILeaseSession> OpenSessionAsync(TimeSpan ttl, CancellationToken cancellationToken = default);
 
@@ -73,4 +79,22 @@ public interface INetcdV3Client
 
     /// <summary>Reports the leader now and after each change, until canceled; null for none. It may skip a brief leader.</summary>
     IAsyncEnumerable<V3Leader?> ObserveLeaderAsync(string name, CancellationToken cancellationToken = default);
+
+    // The compiler would not choose extension methods over the methods above. These are sealed, so a mock does not intercept them.
+
+    /// <summary>Reads one key as a range.</summary>
+    [Obsolete(CompilerWarnings.OneKey, DiagnosticId = CompilerWarnings.OneKeyId), EditorBrowsable(EditorBrowsableState.Never)]
+    sealed Task<V3Listing> ListAsync(string range, V3RangeOptions? options = null, CancellationToken cancellationToken = default) =>
+        ListAsync(V3KeyRange.Of(range), options, cancellationToken);
+
+    /// <summary>Enumerates one key as a range.</summary>
+    [Obsolete(CompilerWarnings.OneKey, DiagnosticId = CompilerWarnings.OneKeyId), EditorBrowsable(EditorBrowsableState.Never)]
+    sealed IAsyncEnumerable<V3Entry> RangeAsync(
+        string range, V3RangeOptions? options = null, CancellationToken cancellationToken = default) =>
+        RangeAsync(V3KeyRange.Of(range), options, cancellationToken);
+
+    /// <summary>Writes a key, and treats the number as a lease ID.</summary>
+    [Obsolete(CompilerWarnings.NoTtl, DiagnosticId = CompilerWarnings.NoTtlId), EditorBrowsable(EditorBrowsableState.Never)]
+    sealed Task<long> PutAsync(V3Bytes key, V3Bytes value, int number, CancellationToken cancellationToken = default) =>
+        PutAsync(key, value, leaseId: number, cancellationToken);
 }

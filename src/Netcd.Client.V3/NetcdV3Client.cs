@@ -1,5 +1,7 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Grpc.Core;
+using Microsoft.Extensions.Logging;
 using Netcd.Client.V3.Auth;
 using Netcd.Client.V3.Concurrency;
 using Netcd.Client.V3.Connections;
@@ -8,6 +10,7 @@ using Netcd.Client.V3.Leases;
 using Netcd.Client.V3.Maintenance;
 using Netcd.Client.V3.Members;
 using Netcd.Client.V3.Messages;
+using Netcd.Client.V3.Namespaces;
 using Netcd.Client.V3.Transactions;
 using Netcd.Client.V3.Watching;
 using Netcd.SharedSource.Clients;
@@ -125,6 +128,22 @@ public sealed class NetcdV3Client : INetcdV3Client, INetcdV3Admin, IDisposable
         return (await _keys.PutAsync(request, cancellationToken).ConfigureAwait(false)).Header.Revision;
     }
 
+    /// <inheritdoc cref="INetcdV3Client.ListAsync(string, V3RangeOptions, CancellationToken)"/>
+    [Obsolete(CompilerWarnings.OneKey, DiagnosticId = CompilerWarnings.OneKeyId), EditorBrowsable(EditorBrowsableState.Never)]
+    public Task<V3Listing> ListAsync(string range, V3RangeOptions? options = null, CancellationToken cancellationToken = default) =>
+        ListAsync(V3KeyRange.Of(range), options, cancellationToken);
+
+    /// <inheritdoc cref="INetcdV3Client.RangeAsync(string, V3RangeOptions, CancellationToken)"/>
+    [Obsolete(CompilerWarnings.OneKey, DiagnosticId = CompilerWarnings.OneKeyId), EditorBrowsable(EditorBrowsableState.Never)]
+    public IAsyncEnumerable<V3Entry> RangeAsync(
+        string range, V3RangeOptions? options = null, CancellationToken cancellationToken = default) =>
+        RangeAsync(V3KeyRange.Of(range), options, cancellationToken);
+
+    /// <inheritdoc cref="INetcdV3Client.PutAsync(V3Bytes, V3Bytes, int, CancellationToken)"/>
+    [Obsolete(CompilerWarnings.NoTtl, DiagnosticId = CompilerWarnings.NoTtlId), EditorBrowsable(EditorBrowsableState.Never)]
+    public Task<long> PutAsync(V3Bytes key, V3Bytes value, int number, CancellationToken cancellationToken = default) =>
+        PutAsync(key, value, leaseId: number, cancellationToken);
+
     /// <inheritdoc/>
     public async Task<long> PutWithTtlAsync(V3Bytes key, V3Bytes value, TimeSpan ttl, CancellationToken cancellationToken = default)
     {
@@ -175,10 +194,17 @@ public sealed class NetcdV3Client : INetcdV3Client, INetcdV3Admin, IDisposable
             PrevKv = options.IncludePrevious,
             ProgressNotify = true, // Keeps the resume revision of an idle watch ahead of compactions.
         };
-        var watch = new ResumingWatch(_invoker, request) { ReadRevision = options.ContinuesRead ? options.StartRevision - 1 : 0 };
+        var watch = new ResumingWatch(_invoker, request)
+        {
+            ReadRevision = options.ContinuesRead ? options.StartRevision - 1 : 0,
+            ReportsInterruptions = options.ReportsInterruptions,
+        };
         return watch.SelectAsync(
             static (position, response) => new V3WatchBatch(
-                position.NextRevision - 1, response.Events.Count == 0 ? [] : (V3Change[])[.. response.Events.Select(V3Change.Of)]),
+                position.NextRevision - 1, response.Events.Count == 0 ? [] : (V3Change[])[.. response.Events.Select(V3Change.Of)])
+            {
+                IsInterruption = response.Canceled,
+            },
             cancellationToken);
     }
 
@@ -192,6 +218,10 @@ public sealed class NetcdV3Client : INetcdV3Client, INetcdV3Admin, IDisposable
 
     /// <summary>Defines a watch with the protocol's messages. It starts when it is enumerated.</summary>
     public ResumingWatch Watch(WatchCreateRequest request) => new(_invoker, request);
+
+    /// <inheritdoc/>
+    public async Task<long> GrantLeaseAsync(TimeSpan ttl, CancellationToken cancellationToken = default) =>
+        (await Leases.GrantAsync(ttl, cancellationToken).ConfigureAwait(false)).Response.ID;
 
     /// <inheritdoc/>
     public async Task<ILeaseSession> OpenSessionAsync(TimeSpan ttl, CancellationToken cancellationToken = default) =>
@@ -249,6 +279,12 @@ public sealed class NetcdV3Client : INetcdV3Client, INetcdV3Admin, IDisposable
     internal Task<(CallInvoker Calls, CallOptions Options)> OpenRawAsync(CancellationToken lifetime) => _invoker.InvokeAsync(
         "Raw", (attempt, _) => Task.FromResult((attempt.Channel.Streams, attempt.CreateOptions(lifetime))),
         RpcPolicy.Read with { RequiresLeader = true }, lifetime);
+
+    /// <summary>Returns the clock of a client or of its namespace; the system's for any other implementation.</summary>
+    internal static TimeProvider TimeOf(INetcdV3Client client) =>
+        (NamespacedClient.RootOf(client) as NetcdV3Client)?.Options.Time ?? TimeProvider.System;
+
+    internal ILogger Logger => _invoker.Logger;
 
     internal LeaseKeyQueue QueueOf(V3Bytes name) => new(_invoker, name);
 

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Namespaces;
 using Netcd.Client.V3.Transactions;
+using Netcd.Client.V3.Updates;
 
 namespace Netcd.Client.V3;
 
@@ -42,7 +44,18 @@ public static class NetcdV3ClientExtensions
         CancellationToken cancellationToken = default) =>
         client.PutAsync(key, V3Bytes.FromJson(value, typeInfo), leaseId, cancellationToken);
 
-    /// <summary>Replaces a value atomically, and keeps the key's lease.</summary>
+    /// <summary>Writes a value as JSON, and treats the number as a lease ID.</summary>
+    [Obsolete(CompilerWarnings.NoTtl, DiagnosticId = CompilerWarnings.NoTtlId), EditorBrowsable(EditorBrowsableState.Never)]
+    public static Task<long> PutJsonAsync<T>(
+        this INetcdV3Client client,
+        V3Bytes key,
+        T value,
+        JsonTypeInfo<T> typeInfo,
+        int number,
+        CancellationToken cancellationToken = default) =>
+        client.PutJsonAsync(key, value, typeInfo, leaseId: number, cancellationToken);
+
+    /// <summary>Replaces a value atomically, and keeps the key's lease. One client's updates of a key take turns.</summary>
     /// <param name="client">The client.</param>
     /// <param name="key">The key.</param>
     /// <param name="update">Computes the new value from the entry, or from null. It runs again after each conflict.</param>
@@ -53,9 +66,9 @@ public static class NetcdV3ClientExtensions
         this INetcdV3Client client, V3Bytes key, Func<V3Entry?, V3Bytes> update, CancellationToken cancellationToken = default)
     {
         var value = default(V3Bytes);
-        await client.UpdateManyAsync(
-            [key], entries => [V3Operation.Put(key, value = update(entries[0]), entries[0]?.LeaseId ?? 0)], cancellationToken)
-            .ConfigureAwait(false);
+        await ReadModifyWrite.RunAsync(
+            client, [key], contended: [key], entries => [V3Operation.Put(key, value = update(entries[0]), entries[0]?.LeaseId ?? 0)],
+            cancellationToken).ConfigureAwait(false);
         return value;
     }
 
@@ -97,19 +110,7 @@ public static class NetcdV3ClientExtensions
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(update);
-        V3Operation[] reads = [.. keys.Select(static key => V3Operation.Get(key))];
-        var result = await client.CommitAsync(new V3Transaction().Then(reads), cancellationToken).ConfigureAwait(false);
-        do
-        {
-            V3Entry?[] entries = [.. result.Results.Select(static read => read.Entries is [var entry] ? entry : null)];
-            var attempt = new V3Transaction()
-                .If([.. keys.Select((key, index) => V3Condition.ModRevisionIs(key, entries[index]?.ModRevision ?? 0))])
-                .Then([.. update(entries)])
-                .Else(reads);
-            result = await client.CommitAsync(attempt, cancellationToken).ConfigureAwait(false);
-        }
-        while (!result.Succeeded);
-        return result;
+        return await ReadModifyWrite.RunAsync(client, keys, contended: [], update, cancellationToken).ConfigureAwait(false);
     }
 
     private static T? Parse<T>(V3Entry? entry, JsonTypeInfo<T> typeInfo)

@@ -21,6 +21,9 @@ public static class V3ClientOnEtcdTests
     public sealed class Keys(Shared server) : V3KeysContract(server);
 
     [Collection(Name)]
+    public sealed class Updates(Shared server) : V3UpdateContract(server);
+
+    [Collection(Name)]
     public sealed class Locks(Shared server) : V3LockContract(server);
 
     [Collection(Name)]

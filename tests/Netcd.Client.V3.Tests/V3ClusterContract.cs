@@ -91,7 +91,7 @@ public abstract class V3ClusterContract(ServerProgram program) : IAsyncLifetime
 
         var put = client.PutAsync("/key", "1");
         await Poll.UntilAsync("the write is refused twice", () => put.IsCompleted || Volatile.Read(ref refusals) >= 2);
-        Assert.Empty((await client.ListAsync("/key", new() { Serializable = true })).Entries);
+        Assert.Empty((await client.ListAsync(V3KeyRange.Of("/key"), new() { Serializable = true })).Entries);
         _cluster.Members[1].Launch();
 
         await put;

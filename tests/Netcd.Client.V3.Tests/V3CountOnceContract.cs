@@ -29,13 +29,16 @@ public abstract class V3CountOnceContract(SharedV3Server server) : V3ClientOnSer
 
         Assert.Equal(4, _transactions); // Two attempts, each with a read and a conditional transaction.
         Assert.Equal("1", await Client.GetStringAsync(Key, Deadline));
-        Assert.NotEqual(0, (await Client.GetAsync($"{Key}/requests/first", Deadline))!.LeaseId);
+        var lease = (await Client.GetAsync($"{Key}/requests/first", Deadline))!.LeaseId;
+        Assert.Equal(3600, (await Client.Leases.TimeToLiveAsync(new() { ID = lease }, Deadline)).GrantedTTL);
     }
 
     [Fact]
     public async Task The_sample_counts_each_ID_once_among_concurrent_requests()
     {
-        await Task.WhenAll(Enumerable.Range(0, 12).Select(number => Counter.IncrementAsync(Client, Key, $"{number % 4}")));
+        var view = Client.WithNamespace(Prefix);
+
+        await Task.WhenAll(Enumerable.Range(0, 12).Select(number => Counter.IncrementAsync(view, "count", $"{number % 4}")));
 
         Assert.Equal("4", await Client.GetStringAsync(Key, Deadline));
     }

@@ -34,6 +34,28 @@ public abstract class V3LockContract(SharedV3Server server) : V3ClientOnServer(s
     }
 
     [Fact]
+    public async Task Each_contender_names_a_key_without_a_lease_once_and_keeps_waiting_for_it()
+    {
+        using var log = new RecordingLog();
+        var client = Open(OptionsOf(Server.Url) with { LoggerFactory = log });
+        var holder = await client.LockAsync(Name, Long, Deadline);
+        await Client.PutAsync($"{Name}/schedule", "03:00");
+        var warning = $"Warning 6309 The lock or election {Name} waits for the key {Name}/schedule,";
+
+        var behindHolder = client.LockAsync(Name, Long, Deadline);
+        await Poll.UntilAsync("the key ahead is named", () => log.Count(warning) == 1);
+        await holder.DisposeAsync();
+        var behindContender = client.CampaignAsync(Name, "second", Long, Deadline);
+        await Poll.UntilAsync("the oldest key is named", () => log.Count(warning) == 2);
+
+        Assert.False(behindHolder.IsCompleted);
+        await Client.DeleteAsync($"{Name}/schedule");
+        await (await behindHolder).DisposeAsync();
+        await (await behindContender).DisposeAsync();
+        Assert.Equal(2, log.Count("6309"));
+    }
+
+    [Fact]
     public async Task A_session_is_lost_when_the_machine_has_slept()
     {
         var client = Open(OptionsOf(Server.Url) with { Time = Clock });

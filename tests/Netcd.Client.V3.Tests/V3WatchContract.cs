@@ -150,17 +150,40 @@ public abstract class V3WatchContract(SharedV3Server server) : V3ClientOnServer(
             V3Operation.Delete(Prefix + "b"), V3Operation.Put(Prefix + "c", "2"), V3Operation.Put(Prefix + "a", "3")));
         var second = await NextAsync(contents);
         await relay.CutAsync();
+        var stale = await NextAsync(contents);
         await Client.DeleteAsync(Prefix + "c");
         await Client.Keys.CompactAsync(new() { Revision = await Client.PutAsync(Prefix + "d", "4") });
         relay.Restore();
         var third = await NextAsync(contents);
 
-        Assert.Equal(["b=1", "a=3 c=2", "a=3 d=4"], ((PrefixContent[])[first, second, third]).Select(Describe));
-        Assert.Equal(moved.Revision, second.Revision);
-
-        static string Describe(PrefixContent content) =>
-            string.Join(' ', content.Entries.Values.Select(entry => $"{entry.Key}={entry.Value}"));
+        Assert.Equal(
+            ["current b=1: b >1", "current a=3 c=2: b 1>, c >2, a >3", "stale a=3 c=2: ", "current a=3 d=4: c 2>, d >4"],
+            ((PrefixContent[])[first, second, stale, third]).Select(Describe));
+        Assert.Equal((moved.Revision, moved.Revision), (second.Revision, stale.Revision));
     }
+
+    [Theory]
+    [InlineData("other", "current a=1: ")]
+    [InlineData("app/a", "current a=2: a 1>2")]
+    public async Task A_live_copy_is_current_again_only_with_the_changes_that_it_has_missed(string written, string expected)
+    {
+        using var relay = new TcpRelay(Server.Port);
+        await Client.PutAsync(Prefix + "app/a", "1");
+        var view = Open(OptionsOf(relay.Url)).WithNamespace(Prefix + "app/");
+        await using var contents = PrefixContent.WatchAsync(view, prefix: "", Deadline).GetAsyncEnumerator();
+        await NextAsync(contents);
+
+        await relay.CutAsync();
+        Assert.Equal("stale a=1: ", Describe(await NextAsync(contents)));
+        await Client.PutAsync(Prefix + written, "2");
+        relay.Restore();
+
+        Assert.Equal(expected, Describe(await NextAsync(contents)));
+    }
+
+    private static string Describe(PrefixContent content) =>
+        $"{(content.IsCurrent ? "current" : "stale")} {string.Join(' ', content.Entries.Values.Select(one => $"{one.Key}={one.Value}"))}: "
+        + string.Join(", ", content.Changes.Select(change => $"{change.Entry.Key} {change.Previous?.Value}>{change.Entry.Value}"));
 
     /// <summary>Starts the watches at once, ends every second one, and writes to the others.</summary>
     private async Task CheckOwnEventsAsync(NetcdV3Client client, int count)

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Netcd.Client.V3.Diagnostics;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Leases;
 using Netcd.Client.V3.Messages;
@@ -48,14 +49,15 @@ internal sealed class LeaseKeyHolder : IV3Leadership
         try
         {
             var queue = client.QueueOf(name);
-            var (own, isFirst) = await queue.JoinAsync(session.Id, value, stop.Token).ConfigureAwait(false);
+            var (own, first) = await queue.JoinAsync(session.Id, value, stop.Token).ConfigureAwait(false);
+            var isFirst = own.Key == first.Key;
             if (!isFirst && !waits)
             {
                 return null;
             }
 
             var contender = new LeaseKeyHolder(client, name, session, own);
-            var exists = isFirst || (await queue.WaitForTurnAsync(own, stop.Token).ConfigureAwait(false)).Kvs.Count > 0;
+            var exists = isFirst || (await queue.WaitForTurnAsync(own, first, Warn, stop.Token).ConfigureAwait(false)).Kvs.Count > 0;
             return holder = exists && session.IsAlive ? contender : throw LossOf(name);
         }
         catch (Exception failure) when (failure is OperationCanceledException or NetcdV3Exception { Message: V3Errors.LeaseNotFound })
@@ -74,6 +76,8 @@ internal sealed class LeaseKeyHolder : IV3Leadership
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
+
+        void Warn(V3Bytes key) => V3ClientLog.WaitsForKeyWithoutLease(client.Logger, name, key.ToString());
     }
 
     public async Task ProclaimAsync(V3Bytes value, CancellationToken cancellationToken = default)

@@ -20,7 +20,8 @@ internal sealed class LeaseKeyQueue(FailoverInvoker invoker, V3Bytes name)
     private readonly V3KeyRange _range = V3KeyRange.Prefix(ByteString.CopyFrom([.. name.Span, (byte)'/']));
 
     /// <summary>Creates the contender's key, unless an earlier attempt has.</summary>
-    public async Task<(KeyValue Own, bool IsFirst)> JoinAsync(long lease, V3Bytes value, CancellationToken cancellationToken)
+    /// <returns>That key, and the oldest one.</returns>
+    public async Task<(KeyValue Own, KeyValue First)> JoinAsync(long lease, V3Bytes value, CancellationToken cancellationToken)
     {
         V3Bytes key = ByteString.CopyFrom([.. _range.Key.Span, .. Encoding.ASCII.GetBytes($"{lease:x}")]);
         var join = new V3Transaction()
@@ -33,19 +34,34 @@ internal sealed class LeaseKeyQueue(FailoverInvoker invoker, V3Bytes name)
         var joined = await RetryAsync(
             () => invoker.UnaryAsync<TxnResponse>("etcdserverpb.KV", "Txn", join, MovesLikeRead, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
-        var results = joined.Responses;
-        var own = results[^2].ResponseRange.Kvs[0];
-        return (own, own.Key == results[^1].ResponseRange.Kvs[0].Key);
+        return (joined.Responses[^2].ResponseRange.Kvs[0], joined.Responses[^1].ResponseRange.Kvs[0]);
     }
 
     /// <summary>Waits until all older keys are gone.</summary>
+    /// <param name="own">The contender's key.</param>
+    /// <param name="first">The oldest key when it joined.</param>
+    /// <param name="onKeyWithoutLease">
+    /// Gets the oldest key, and each one directly ahead, if it has no lease. Such a key never expires: it is a barrier, or a mistake.
+    /// </param>
+    /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns>The contender's key; no key if it is gone too.</returns>
-    public async Task<RangeResponse> WaitForTurnAsync(KeyValue own, CancellationToken cancellationToken)
+    public async Task<RangeResponse> WaitForTurnAsync(
+        KeyValue own, KeyValue first, Action<V3Bytes> onKeyWithoutLease, CancellationToken cancellationToken)
     {
+        if (first.Lease == 0)
+        {
+            onKeyWithoutLease(first.Key);
+        }
+
         var predecessor = ByAge(SortOrder.Descend);
         predecessor.MaxCreateRevision = own.CreateRevision - 1;
         while (await ReadAsync(predecessor, cancellationToken).ConfigureAwait(false) is { Kvs: [var ahead] } found)
         {
+            if (ahead.Lease == 0 && (ahead.Key != first.Key || first.Lease != 0))
+            {
+                onKeyWithoutLease(ahead.Key);
+            }
+
             await WaitForDeleteAsync(ahead, found.Header.Revision, cancellationToken).ConfigureAwait(false);
         }
 

@@ -32,4 +32,9 @@ internal static partial class V3ClientLog
 
     [LoggerMessage(EventId = 6308, Level = LogLevel.Warning, Message = "Cannot reload certificates, so the last good ones stay: {Reason}")]
     public static partial void ReloadFailed(ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 6309, Level = LogLevel.Warning,
+        Message = "The lock or election {Name} waits for the key {Key}, which has no lease and never expires. "
+            + "Delete that key, or choose a name that has no other keys below it.")]
+    public static partial void WaitsForKeyWithoutLease(ILogger logger, string name, string key);
 }

@@ -10,6 +10,17 @@ namespace Netcd.Client.V3.Namespaces;
 /// <summary>A view of a client that reaches only the keys under a prefix.</summary>
 internal sealed class NamespacedClient(INetcdV3Client inner, KeyNamespace keys) : INetcdV3Client
 {
+    private INetcdV3Client Inner => inner;
+
+    private KeyNamespace Keys => keys;
+
+    /// <summary>Returns the client below all namespaces.</summary>
+    public static INetcdV3Client RootOf(INetcdV3Client client) => client is NamespacedClient view ? RootOf(view.Inner) : client;
+
+    /// <summary>Returns a key as the client below all namespaces sees it.</summary>
+    public static V3Bytes FullKeyOf(INetcdV3Client client, V3Bytes key) =>
+        client is NamespacedClient view ? FullKeyOf(view.Inner, view.Keys.Add(key)) : key;
+
     public async Task<V3Entry?> GetAsync(V3Bytes key, CancellationToken cancellationToken = default) =>
         await inner.GetAsync(keys.Add(key), cancellationToken).ConfigureAwait(false) is { } entry ? keys.Strip(entry) : null;
 
@@ -53,6 +64,9 @@ internal sealed class NamespacedClient(INetcdV3Client inner, KeyNamespace keys) 
             yield return batch with { Changes = [.. batch.Changes.Select(keys.Strip)] };
         }
     }
+
+    public Task<long> GrantLeaseAsync(TimeSpan ttl, CancellationToken cancellationToken = default) =>
+        inner.GrantLeaseAsync(ttl, cancellationToken);
 
     public Task<ILeaseSession> OpenSessionAsync(TimeSpan ttl, CancellationToken cancellationToken = default) =>
         inner.OpenSessionAsync(ttl, cancellationToken);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 
@@ -19,6 +20,10 @@ public sealed record V3Operation
     /// <summary>Writes a key, and attaches it to a lease unless <paramref name="leaseId"/> is zero.</summary>
     public static V3Operation Put(V3Bytes key, V3Bytes value, long leaseId = 0) =>
         new(new RequestOp { RequestPut = new() { Key = key.Bytes, Value = value.Bytes, Lease = leaseId } });
+
+    /// <summary>Writes a key, and treats the number as a lease ID.</summary>
+    [Obsolete(CompilerWarnings.NoTtl, DiagnosticId = CompilerWarnings.NoTtlId), EditorBrowsable(EditorBrowsableState.Never)]
+    public static V3Operation Put(V3Bytes key, V3Bytes value, int number) => Put(key, value, leaseId: number);
 
     /// <summary>Deletes a key or a range.</summary>
     public static V3Operation Delete(V3KeyRange keys) =>

@@ -33,6 +33,9 @@ public sealed class ResumingWatch : IAsyncEnumerable<WatchResponse>
     /// <summary>The revision of the read that the watch continues. A start revision alone may lie in the future on purpose.</summary>
     internal long ReadRevision { get; init; }
 
+    /// <summary>Whether a canceled response reports each loss of the stream, and a created one each resumption.</summary>
+    internal bool ReportsInterruptions { get; init; }
+
     /// <summary>Requests a response without events that holds the current revision. Does nothing while the watch is disconnected.</summary>
     public Task RequestProgressAsync() => _subscription?.RequestProgressAsync() ?? Task.CompletedTask;
 
@@ -64,7 +67,7 @@ public sealed class ResumingWatch : IAsyncEnumerable<WatchResponse>
                     throw new WatchCanceledException(response);
                 }
 
-                if (response.Created && !isFirst)
+                if (response.Created && !isFirst && !ReportsInterruptions)
                 {
                     continue;
                 }
@@ -87,6 +90,11 @@ public sealed class ResumingWatch : IAsyncEnumerable<WatchResponse>
             isExclusive |= subscription.Failure?.StatusCode == StatusCode.ResourceExhausted;
             V3ClientLog.WatchResumes(_invoker.Logger, position.NextRevision);
             V3Instruments.WatchResumes.Add(1);
+            if (ReportsInterruptions)
+            {
+                yield return select(position, new WatchResponse { Canceled = true });
+            }
+
             await _invoker.BackOffAsync(failures++, cancellationToken).ConfigureAwait(false);
         }
     }

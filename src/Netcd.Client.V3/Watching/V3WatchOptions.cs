@@ -14,4 +14,7 @@ public sealed record V3WatchOptions
 
     /// <summary>Whether changes include the entry that they replace.</summary>
     public bool IncludePrevious { get; init; }
+
+    /// <summary>Whether the watch has an empty batch when it loses its stream, and another when it has resumed.</summary>
+    internal bool ReportsInterruptions { get; init; }
 }

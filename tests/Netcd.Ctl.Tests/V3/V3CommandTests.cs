@@ -35,6 +35,33 @@ public sealed class V3CommandTests(V3CtlServer server) : IClassFixture<V3CtlServ
         await UntilKeysAsync("m/", count: 0);
     }
 
+    [Theory]
+    [InlineData("lock barrier-lock", "barrier-lock/")]
+    [InlineData("elect barrier-elect me", "barrier-elect/")]
+    public async Task A_key_without_a_lease_is_named_and_waited_for(string line, string prefix)
+    {
+        await PutAsync($"{prefix}schedule", "03:00");
+        using var waiting = server.Start(line);
+
+        await Poll.UntilLoggedAsync($"Waiting for the key \"{prefix}schedule\"", () => waiting.Errors);
+
+        Assert.Equal("", waiting.Output);
+        await server.Client.DeleteAsync($"{prefix}schedule");
+        await PrintsAsync(waiting, prefix);
+    }
+
+    [Fact]
+    public async Task Under_the_name_etcdctl_a_lock_waits_silently_for_a_key_without_a_lease()
+    {
+        await PutAsync("silent/schedule", "03:00");
+        var waiting = server.RunAsync("ETCDCTL_API=3 etcdctl lock silent true");
+        await UntilKeysAsync("silent/", count: 2);
+
+        await server.Client.DeleteAsync("silent/schedule");
+
+        Assert.Equal((0, ""), ((await waiting).ExitCode, (await waiting).Errors));
+    }
+
     [Fact]
     public async Task An_observer_prints_each_leader_and_a_waiting_candidate_withdraws()
     {

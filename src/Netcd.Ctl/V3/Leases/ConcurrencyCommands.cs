@@ -1,11 +1,13 @@
 using Netcd.Client.V3;
 using Netcd.Client.V3.Concurrency;
+using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Messages;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Printing;
 using Netcd.Ctl.V3.Keys;
+using Netcd.GoText;
 
 namespace Netcd.Ctl.V3.Leases;
 
@@ -58,8 +60,8 @@ internal static class ConcurrencyCommands
         using var stop = new CtrlCHandler(lease.Lost) { HandlesSigterm = true };
         try
         {
-            var (own, _) = await queue.JoinAsync(lease.Id, V3KeyCommands.BytesOf(value), stop.Token);
-            var won = await queue.WaitForTurnAsync(own, stop.Token);
+            var (own, first) = await queue.JoinAsync(lease.Id, V3KeyCommands.BytesOf(value), stop.Token);
+            var won = await queue.WaitForTurnAsync(own, first, key => NoteKeyWithoutLease(call, key), stop.Token);
             if (won.Kvs.Count == 0)
             {
                 throw V3Exit.Error(V3Exit.Failure, expired);
@@ -81,6 +83,16 @@ internal static class ConcurrencyCommands
         catch (OperationCanceledException)
         {
             throw V3Exit.Error(V3Exit.Failure, lease.Lost.IsCancellationRequested ? expired : "context canceled");
+        }
+    }
+
+    private static void NoteKeyWithoutLease(Invocation call, V3Bytes key)
+    {
+        if (!call.IsEtcdctl)
+        {
+            call.Console.Note(
+                $"Waiting for the key {GoQuote.Quote(key.Span)}, which has no lease and never expires. "
+                + "Delete that key, or choose a name that has no other keys below it.");
         }
     }
 

@@ -5,16 +5,11 @@
 // Instances of a web service register under leases, and an HttpClient finds them by the service's name.
 // Here one program plays all parts. README.md explains them.
 
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Features;
-using Microsoft.AspNetCore.Http.Features;
-using Netcd.Client.V3;
-using Netcd.Client.V3.Transactions;
 using Netcd.Extensions.Configuration;
+using Netcd.Extensions.Hosting;
 
 const string Prefix = "/samples/discovery/";
 var connectionString = args is [var url, ..] ? url : "http://127.0.0.1:2379";
-using var client = new NetcdV3Client(connectionString);
 
 // The caller. Microsoft's service discovery reads the section "Services" of the configuration, which AddNetcdV3 keeps up to date.
 var caller = Host.CreateEmptyApplicationBuilder(settings: null);
@@ -37,9 +32,9 @@ async Task<WebApplication> StartInstanceAsync(string name)
     var builder = WebApplication.CreateSlimBuilder();
     builder.Logging.SetMinimumLevel(LogLevel.Warning);
     builder.WebHost.UseUrls("http://127.0.0.1:0");
-    builder.Services.AddSingleton<INetcdV3Client>(client);
-    builder.Services.AddHostedService(services => ActivatorUtilities.CreateInstance<Registration>(services, $"{Prefix}Services/mail/http"));
-    var app = builder.Build();
+    WebApplication app = null!;
+    builder.Services.AddNetcdV3Client(connectionString).AddNetcdV3Registration($"{Prefix}Services/mail/http", _ => app.Urls.First());
+    app = builder.Build();
     app.MapGet("/name", () => name);
     await app.StartAsync();
     return app;
@@ -65,51 +60,5 @@ async Task CallMailAsync(string situation, int instances)
         {
             Console.Error.WriteLine($"Trying again: {failure.Message}");
         }
-    }
-}
-
-/// <summary>Keeps this instance's address in a key below <paramref name="endpointKey"/> for as long as the instance runs.</summary>
-sealed class Registration(
-    string endpointKey, INetcdV3Client client, IServer server, IHostApplicationLifetime lifetime, ILogger<Registration> logger)
-    : BackgroundService
-{
-    private static readonly TimeSpan Ttl = TimeSpan.FromSeconds(10);
-
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        await WaitForEitherAsync(lifetime.ApplicationStarted, stoppingToken);
-        var stopping = lifetime.ApplicationStopping; // Comes before the server drains its requests; stoppingToken comes after.
-        while (!stopping.IsCancellationRequested && !stoppingToken.IsCancellationRequested)
-        {
-            try
-            {
-                // The session renews its lease. Disposing it revokes the lease, which deletes the key.
-                await using var session = await client.OpenSessionAsync(Ttl, stopping);
-                var address = server.Features.GetRequiredFeature<IServerAddressesFeature>().Addresses.First();
-
-                // Service discovery wants an array, so the key must end in an Int32. The condition keeps another instance's key.
-                var key = $"{endpointKey}/{Random.Shared.Next()}";
-                var create = new V3Transaction().If(V3Condition.Missing(key)).Then(V3Operation.Put(key, address, session.Id));
-                if ((await client.CommitAsync(create, stopping)).Succeeded)
-                {
-                    await WaitForEitherAsync(session.Lost, stopping);
-                }
-            }
-            catch (NetcdV3Exception failure)
-            {
-                logger.LogWarning("Cannot register, and will try again: {Reason}", failure.Message);
-                await Task.Delay(TimeSpan.FromSeconds(1), stoppingToken);
-            }
-            catch (OperationCanceledException) when (stopping.IsCancellationRequested)
-            {
-                return;
-            }
-        }
-    }
-
-    private static async Task WaitForEitherAsync(CancellationToken one, CancellationToken other)
-    {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(one, other);
-        await Task.Delay(Timeout.Infinite, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -20,15 +20,13 @@ await builder.Build().RunAsync();
 sealed class Reports(INetcdV3Client client, IHostApplicationLifetime program, ILogger<Reports> logger)
     : V3LeaderService(client, "/samples/elections/reports", logger)
 {
-    private readonly INetcdV3Client _client = client;
-
     protected override async Task ExecuteAsLeaderAsync(IV3Leadership leadership, CancellationToken stoppingToken)
     {
         for (var number = 1; number <= 3; number++)
         {
             // The condition stops a leader that was replaced while it was paused.
             var write = new V3Transaction().If(leadership.IsOwner).Then(V3Operation.Put("/samples/report", $"{number}"));
-            if (!(await _client.CommitAsync(write, stoppingToken)).Succeeded)
+            if (!(await Client.CommitAsync(write, stoppingToken)).Succeeded)
             {
                 return;
             }

@@ -28,11 +28,11 @@ internal sealed class LeaderLoop(string election, ILogger logger, TimeProvider t
             }
             catch (NetcdV3Exception outage) when (outage.IsTransient)
             {
-                LeaderLog.CampaignInterrupted(logger, election, outage.Message);
+                ServiceLog.CampaignInterrupted(logger, election, outage.Message);
             }
             catch (Exception error) when (error is NetcdException or NetcdV3Exception)
             {
-                LeaderLog.CannotStandForElection(logger, election, error.Message);
+                ServiceLog.CannotStandForElection(logger, election, error.Message);
             }
 
             // Lets other candidates lead, and keeps work that fails at once from flooding the log. Jitter spreads the retries.
@@ -48,7 +48,7 @@ internal sealed class LeaderLoop(string election, ILogger logger, TimeProvider t
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, lost);
         var tag = KeyValuePair.Create<string, object?>("netcd.election", election);
         NetcdTelemetry.Leaderships.Add(1, tag);
-        LeaderLog.Leads(logger, election, term);
+        ServiceLog.Leads(logger, election, term);
         try
         {
             await work(linked.Token).ConfigureAwait(false);
@@ -60,13 +60,13 @@ internal sealed class LeaderLoop(string election, ILogger logger, TimeProvider t
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            LeaderLog.WorkFailed(logger, election, failure);
+            ServiceLog.WorkFailed(logger, election, failure);
         }
         finally
         {
             NetcdTelemetry.Leaderships.Add(-1, tag);
             var reason = isLeader() ? "resigned" : "timed out or was replaced";
-            LeaderLog.LeadsNoMore(logger, election, reason);
+            ServiceLog.LeadsNoMore(logger, election, reason);
         }
     }
 }

@@ -1,8 +1,8 @@
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Netcd.Client.V3;
+using Netcd.Extensions.Hosting.Connections;
 
 namespace Netcd.Extensions.Hosting;
 
@@ -12,8 +12,6 @@ namespace Netcd.Extensions.Hosting;
 /// </summary>
 public static class NetcdV3ClientServices
 {
-    private const string Section = "Netcd";
-
     /// <summary>Adds a client.</summary>
     /// <param name="services">The service collection.</param>
     /// <param name="connectionString">The cluster's client URLs, and optionally a user and certificates.</param>
@@ -31,12 +29,8 @@ public static class NetcdV3ClientServices
     /// <see cref="NetcdV3ClientSettings"/>. One of them is enough. A setting in the section overrides the connection string.
     /// </param>
     /// <exception cref="InvalidOperationException">The configuration names no endpoint or is invalid.</exception>
-    public static IHostApplicationBuilder AddNetcdV3Client(this IHostApplicationBuilder builder, string connectionName)
-    {
-        var options = ReadOptions(builder, connectionName);
-        builder.Services.AddNetcdV3Client(_ => options).AddHealthChecks().AddNetcdV3Client();
-        return builder;
-    }
+    public static IHostApplicationBuilder AddNetcdV3Client(this IHostApplicationBuilder builder, string connectionName) =>
+        AddNamedClient(builder, connectionName, key: null);
 
     /// <summary>Adds a client and its health check for one of several clusters, both keyed by the connection name.</summary>
     /// <param name="builder">The application builder.</param>
@@ -45,12 +39,8 @@ public static class NetcdV3ClientServices
     /// <c>[FromKeyedServices("orders")] INetcdV3Client</c>.
     /// </param>
     /// <exception cref="InvalidOperationException">The configuration names no endpoint or is invalid.</exception>
-    public static IHostApplicationBuilder AddKeyedNetcdV3Client(this IHostApplicationBuilder builder, string connectionName)
-    {
-        var options = ReadOptions(builder, connectionName);
-        builder.Services.AddKeyedNetcdV3Client(connectionName, _ => options).AddHealthChecks().AddNetcdV3Client(connectionName);
-        return builder;
-    }
+    public static IHostApplicationBuilder AddKeyedNetcdV3Client(this IHostApplicationBuilder builder, string connectionName) =>
+        AddNamedClient(builder, connectionName, key: connectionName);
 
     /// <summary>Adds a client with custom options.</summary>
     /// <param name="services">The service collection.</param>
@@ -60,10 +50,7 @@ public static class NetcdV3ClientServices
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
-        return services
-            .AddSingleton(provider => Create(provider, configure(provider)))
-            .AddSingleton<INetcdV3Admin>(static provider => provider.GetRequiredService<NetcdV3Client>())
-            .AddSingleton<INetcdV3Client>(static provider => provider.GetRequiredService<NetcdV3Client>());
+        return AddClient(services, key: null, provider => Create(provider, configure(provider)));
     }
 
     /// <summary>Adds a keyed client, resolved as in <c>[FromKeyedServices("orders")] INetcdV3Client</c>.</summary>
@@ -76,54 +63,23 @@ public static class NetcdV3ClientServices
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(serviceKey);
         ArgumentNullException.ThrowIfNull(configure);
-        return services
-            .AddKeyedSingleton(serviceKey, (provider, _) => Create(provider, configure(provider)))
-            .AddKeyedSingleton<INetcdV3Admin>(serviceKey, static (provider, key) => provider.GetRequiredKeyedService<NetcdV3Client>(key))
-            .AddKeyedSingleton<INetcdV3Client>(serviceKey, static (provider, key) => provider.GetRequiredKeyedService<NetcdV3Client>(key));
+        return AddClient(services, serviceKey, provider => Create(provider, configure(provider)));
     }
 
     internal static NetcdV3Client Create(IServiceProvider provider, NetcdV3ClientOptions options) =>
         new(options with { LoggerFactory = options.LoggerFactory ?? provider.GetService<ILoggerFactory>() });
 
-    private static NetcdV3ClientOptions ReadOptions(IHostApplicationBuilder builder, string name)
+    private static IServiceCollection AddClient(IServiceCollection services, object? key, Func<IServiceProvider, NetcdV3Client> create) =>
+        services
+            .AddKeyedSingleton(key, (provider, _) => create(provider))
+            .AddKeyedSingleton<INetcdV3Admin>(key, static (provider, key) => provider.GetRequiredKeyedService<NetcdV3Client>(key))
+            .AddKeyedSingleton<INetcdV3Client>(key, static (provider, key) => provider.GetRequiredKeyedService<NetcdV3Client>(key));
+
+    private static IHostApplicationBuilder AddNamedClient(IHostApplicationBuilder builder, string name, object? key)
     {
-        ArgumentNullException.ThrowIfNull(builder);
-        ArgumentException.ThrowIfNullOrEmpty(name);
-        if (name.Contains('=', StringComparison.Ordinal) || name.Contains("://", StringComparison.Ordinal))
-        {
-            // Do not show it: it may hold a password.
-            throw new ArgumentException(
-                "This method takes the name of a connection string; pass the string itself to builder.Services.AddNetcdV3Client.");
-        }
-
-        var section = builder.Configuration.GetSection($"{Section}:{name}");
-        try
-        {
-            var settings = new NetcdV3ClientSettings { ConnectionString = builder.Configuration.GetConnectionString(name) };
-            section.Bind(settings, static binder => binder.ErrorOnUnknownConfiguration = true);
-
-            // The binder skips a single value for a list, but an environment variable is easier to set that way.
-            var endpoints = section.GetSection(nameof(settings.Endpoints));
-            if (endpoints.Value is { Length: > 0 } urls && !IsOverriddenByList(builder.Configuration, endpoints.Path))
-            {
-                settings.Endpoints.Clear();
-                foreach (var url in urls.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
-                {
-                    settings.Endpoints.Add(url);
-                }
-            }
-
-            return settings.ToOptions();
-        }
-        catch (Exception failure) when (failure is FormatException or IOException or InvalidOperationException)
-        {
-            throw new InvalidOperationException($"ConnectionStrings:{name} and {section.Path} cannot be used. {failure.Message}", failure);
-        }
+        V3Connection.Of(builder, name);
+        AddClient(builder.Services, key, provider => provider.GetRequiredKeyedService<V3Connection>(name).Client)
+            .AddHealthChecks().AddNetcdV3Client(key);
+        return builder;
     }
-
-    /// <summary>Returns whether a later source than that of a setting's single value gives the setting as a list.</summary>
-    private static bool IsOverriddenByList(IConfiguration configuration, string path) => configuration is IConfigurationRoot root
-        && root.Providers.Reverse()
-            .TakeWhile(provider => !provider.TryGet(path, out _))
-            .Any(provider => provider.GetChildKeys([], path).Any());
 }

@@ -12,7 +12,6 @@ namespace Netcd.Extensions.Hosting;
 /// </remarks>
 public abstract class V3LeaderService : BackgroundService
 {
-    private readonly INetcdV3Client _client;
     private readonly string _election;
     private readonly LeaderLoop _loop;
 
@@ -25,9 +24,15 @@ public abstract class V3LeaderService : BackgroundService
         ArgumentNullException.ThrowIfNull(client);
         ArgumentException.ThrowIfNullOrEmpty(election);
         ArgumentNullException.ThrowIfNull(logger);
-        (_client, _election) = (client, election);
+        (Client, Logger, _election) = (client, logger, election);
         _loop = new LeaderLoop(election, logger, (client as NetcdV3Client)?.Options.Time ?? TimeProvider.System);
     }
+
+    /// <summary>The constructor's client. A subclass that uses it need not capture its parameter, of which the compiler warns.</summary>
+    protected INetcdV3Client Client { get; }
+
+    /// <summary>The constructor's logger.</summary>
+    protected ILogger Logger { get; }
 
     /// <inheritdoc cref="LeaderService.Candidate"/>
     protected virtual string Candidate => LeaderLoop.DefaultCandidate;
@@ -47,7 +52,7 @@ public abstract class V3LeaderService : BackgroundService
 
     private async Task RunTermAsync(CancellationToken stoppingToken)
     {
-        var leadership = await _client.CampaignAsync(_election, Candidate, new V3LockOptions { Ttl = TimeToLive }, stoppingToken)
+        var leadership = await Client.CampaignAsync(_election, Candidate, new V3LockOptions { Ttl = TimeToLive }, stoppingToken)
             .ConfigureAwait(false);
         await using (leadership.ConfigureAwait(false))
         {

@@ -1,37 +1,43 @@
+using Microsoft.Extensions.Logging;
 using Netcd.Extensions.Configuration.Sources;
 
 namespace Netcd.Extensions.Configuration;
 
-/// <summary>Reports failures to the application's callback, or else on standard error. Thread-safe, and never throws.</summary>
-/// <remarks>Configuration is loaded before there is a logger.</remarks>
+/// <summary>Reports failures to the application's callback and its log. Thread-safe, and never throws.</summary>
+/// <remarks>Configuration is loaded before there is a logger. With neither, failures go to standard error.</remarks>
 internal sealed class FailureReporter(IKeySource source, Action<Exception>? onError, CancellationToken stopping)
 {
-    private int _isFailing;
+    private string? _outage;
+
+    public ILogger? Logger { get; set; }
+
+    /// <summary>Why the settings may be outdated; null if they are not.</summary>
+    public string? Outage => Volatile.Read(ref _outage);
 
     /// <summary>Names the keys and the members, without credentials.</summary>
     public string Subject { get; } = $"{source.Root} at {string.Join(',', source.Endpoints.Select(Describe))}";
 
     /// <summary>Reports an invalid value, an unusable file or a failed callback.</summary>
-    public void Report(Exception failure) => Report(failure, $"netcd configuration {Subject}: {failure.Message}");
+    public void Report(Exception failure) => Report(failure, LineOf(failure));
 
-    /// <summary>Reports that the keys cannot be read. Standard error gets one line for each outage.</summary>
-    public void ReportOutage(Exception failure) => Report(
-        failure,
-        Interlocked.Exchange(ref _isFailing, 1) == 0
-            ? $"netcd configuration {Subject} cannot be read, so settings may be missing or outdated: {failure.Message}"
-            : null);
+    /// <summary>Reports that the keys cannot be read. The log gets one line for each outage.</summary>
+    public void ReportOutage(Exception failure)
+    {
+        var line = $"netcd configuration {Subject} cannot be read, so settings may be missing or outdated: {failure.Message}";
+        Report(failure, Interlocked.Exchange(ref _outage, line) is null ? line : null);
+    }
 
-    /// <summary>Reports that the cluster has lost the keys. That gets its own line, also in the middle of an outage.</summary>
+    /// <summary>Reports that the keys or their watch are lost. That gets its own line, also in the middle of an outage.</summary>
     public void ReportLoss(Exception failure)
     {
-        Volatile.Write(ref _isFailing, 1);
+        Volatile.Write(ref _outage, LineOf(failure));
         Report(failure);
     }
 
     /// <summary>Records that the keys were read.</summary>
     public void ReportRecovery()
     {
-        if (Interlocked.Exchange(ref _isFailing, 0) == 1)
+        if (Interlocked.Exchange(ref _outage, null) is not null)
         {
             Report(failure: null, $"netcd configuration {Subject} is up to date again.");
         }
@@ -40,6 +46,8 @@ internal sealed class FailureReporter(IKeySource source, Action<Exception>? onEr
     private static string Describe(Uri url) => url is { IsAbsoluteUri: true, Host.Length: > 0 }
         ? url.GetComponents(UriComponents.SchemeAndServer, UriFormat.UriEscaped)
         : url.OriginalString;
+
+    private string LineOf(Exception failure) => $"netcd configuration {Subject}: {failure.Message}";
 
     private void Report(Exception? failure, string? line)
     {
@@ -50,11 +58,16 @@ internal sealed class FailureReporter(IKeySource source, Action<Exception>? onEr
 
         try
         {
-            if (onError is null && line is not null)
+            if (line is not null && Logger is { } logger)
+            {
+                ConfigurationLog.Report(logger, failure is null ? LogLevel.Information : LogLevel.Warning, line);
+            }
+            else if (line is not null && onError is null)
             {
                 Console.Error.WriteLine(line);
             }
-            else if (failure is not null)
+
+            if (failure is not null)
             {
                 onError?.Invoke(failure);
             }

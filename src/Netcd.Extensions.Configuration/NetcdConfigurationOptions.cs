@@ -33,8 +33,8 @@ public sealed class NetcdConfigurationOptions : IProviderOptions
     public string? LastGoodFile { get; set; }
 
     /// <summary>
-    /// Called on each failure: no response, a rejected request, invalid JSON, or a file that cannot be written. May be called from any
-    /// thread. Default null: failures are written to standard error, an outage once.
+    /// Called on each failure: no response, a rejected request, invalid JSON, two keys for one setting, or a file that cannot be written.
+    /// May be called from any thread. Default null: failures go only to the log or to standard error, an outage once.
     /// </summary>
     public Action<Exception>? OnError { get; set; }
 

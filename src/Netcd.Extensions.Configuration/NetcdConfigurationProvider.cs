@@ -8,7 +8,6 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
 {
     private readonly IKeySource _source;
     private readonly IProviderOptions _options;
-    private readonly FailureReporter _reporter;
     private readonly SettingsConverter _settings;
     private readonly LastGoodFile? _lastGood;
     private readonly CancellationTokenSource _stopping = new();
@@ -17,10 +16,12 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
     public NetcdConfigurationProvider(IKeySource source, IProviderOptions options)
     {
         (_source, _options) = (source, options);
-        _reporter = new FailureReporter(source, options.OnError, _stopping.Token);
-        _settings = new SettingsConverter(source.Root, options.Format, _reporter.Report);
-        _lastGood = options.LastGoodFile is { } path ? new LastGoodFile(path, _reporter.Report) : null;
+        Reporter = new FailureReporter(source, options.OnError, _stopping.Token);
+        _settings = new SettingsConverter(source.Root, options.Format, Reporter.Report);
+        _lastGood = options.LastGoodFile is { } path ? new LastGoodFile(path, Reporter.Report) : null;
     }
+
+    public FailureReporter Reporter { get; }
 
     /// <summary>Blocks until the settings are loaded. Does nothing once the watch runs, since that keeps them current.</summary>
     public override void Load()
@@ -56,7 +57,7 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
         if (failure is not null && Data.Count == 0 && (values is null ? !_options.Optional : _options.IsStrict))
         {
             throw new InvalidOperationException(
-                $"There are no settings in {_reporter.Subject}, and they are not optional: {failure.Message.TrimEnd('.')}. "
+                $"There are no settings in {Reporter.Subject}, and they are not optional: {failure.Message.TrimEnd('.')}. "
                 + $"To start without them, set {nameof(_options.Optional)} to true.",
                 failure);
         }
@@ -64,7 +65,7 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
         if (_options.IsStrict && _settings.UnreadableKeys.ToList() is [_, ..] unreadable)
         {
             throw new InvalidOperationException(
-                $"The settings in {_reporter.Subject} are not optional, and the value of {string.Join(", ", unreadable)} is not valid "
+                $"The settings in {Reporter.Subject} are not optional, and the value of {string.Join(", ", unreadable)} is not valid "
                 + "JSON. Correct or delete it.");
         }
 
@@ -101,7 +102,7 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            _reporter.Report(new InvalidOperationException($"Settings are no longer reloaded: {failure.Message}", failure));
+            Reporter.ReportLoss(new InvalidOperationException($"Settings are no longer reloaded: {failure.Message}", failure));
         }
     }
 
@@ -110,18 +111,18 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
         if (failure is KeysLostException)
         {
             _lastGood?.WriteRevision(_source.Losses.Revision);
-            _reporter.ReportLoss(failure);
+            Reporter.ReportLoss(failure);
         }
         else
         {
-            _reporter.ReportOutage(failure);
+            Reporter.ReportOutage(failure);
         }
     }
 
     /// <summary>Replaces the settings. Returns whether they changed.</summary>
     private bool UpdateSettings(IReadOnlyDictionary<string, string> values)
     {
-        _reporter.ReportRecovery();
+        Reporter.ReportRecovery();
         var settings = _settings.ToSettings(values);
         _lastGood?.Write(_settings.GoodValues);
         _lastGood?.WriteRevision(_source.Losses.Revision);
@@ -150,7 +151,7 @@ internal sealed class NetcdConfigurationProvider : ConfigurationProvider, IDispo
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            _reporter.Report(failure);
+            Reporter.Report(failure);
         }
     }
 }

@@ -9,6 +9,9 @@ internal sealed class SettingsConverter(string directory, ValueFormat format, Ac
     /// <summary>The last seen state of each key, by path.</summary>
     private Dictionary<string, KeyState> _keys = [];
 
+    /// <summary>The keys that another key overrides by mistake, as last reported. A new value of one is reported again.</summary>
+    private HashSet<(string Key, string? Value, string Winner)> _hidden = [];
+
     /// <summary>The last valid value of each key.</summary>
     public IReadOnlyDictionary<string, string> GoodValues => _keys.Where(key => key.Value.GoodValue is not null)
         .ToDictionary(key => key.Key, key => key.Value.GoodValue!, StringComparer.Ordinal); // Checked for null on the previous line.
@@ -20,6 +23,8 @@ internal sealed class SettingsConverter(string directory, ValueFormat format, Ac
     {
         var keys = new Dictionary<string, KeyState>(StringComparer.Ordinal);
         var all = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
+        var sources = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+        var hidden = new HashSet<(string Key, string? Value, string Winner)>();
         foreach (var (key, value) in values)
         {
             var last = _keys.GetValueOrDefault(key) ?? KeyState.Empty;
@@ -29,18 +34,33 @@ internal sealed class SettingsConverter(string directory, ValueFormat format, Ac
             keys.Add(key, state);
             foreach (var (path, setting) in state.Settings)
             {
-                all[path] = setting;
+                // A key may override a part of the JSON in a key above it.
+                if (sources.TryGetValue(path, out var earlier) && PathOf(key).Length <= PathOf(earlier).Length)
+                {
+                    hidden.Add((earlier, keys[earlier].Value, key));
+                }
+
+                (all[path], sources[path]) = (setting, key);
             }
         }
 
-        _keys = keys;
+        foreach (var (key, _, winner) in hidden.Except(_hidden))
+        {
+            reportError(new InvalidOperationException(
+                $"The key {winner} overrides {key}, because both define the same setting, and settings ignore case. Delete one of them."));
+        }
+
+        (_keys, _hidden) = (keys, hidden);
         return all;
     }
+
+    private string PathOf(string key) =>
+        key[directory.TrimEnd('/').Length..].Trim('/').Replace("/", ConfigurationPath.KeyDelimiter, StringComparison.Ordinal);
 
     /// <summary>Returns null if the value is invalid.</summary>
     private Dictionary<string, string?>? ParseSettings(string key, string value)
     {
-        var path = key[directory.TrimEnd('/').Length..].Trim('/').Replace("/", ConfigurationPath.KeyDelimiter, StringComparison.Ordinal);
+        var path = PathOf(key);
         if (format == ValueFormat.Text)
         {
             return new Dictionary<string, string?> { [path] = value };

@@ -67,7 +67,7 @@ public sealed class ReferenceTests
             "Netcd.GoText", "Netcd.Raft", "Netcd.Store.V2", "Netcd.Mvcc", "Netcd.Http", "Netcd.Disk", "Netcd.Transport", "Netcd.Server",
             "Netcd.Api", "Netcd.Api.V3", "Netcd.Host", "Netcd.Wire", "Netcd.Platform",
         ],
-        ["Netcd.Extensions.Configuration"] = ["Netcd.Client", "Netcd.Client.V3"],
+        ["Netcd.Extensions.Configuration"] = ["Netcd.Client", "Netcd.Client.V3", "Netcd.Extensions.Client"],
         ["Netcd.Extensions.Client"] = ["Netcd.Client", "Netcd.Client.V3"],
         ["Netcd.Extensions.Hosting"] = ["Netcd.Client", "Netcd.Client.V3", "Netcd.Embedded", "Netcd.Extensions.Client"],
         ["Netcd.Testing"] =

@@ -50,10 +50,9 @@ internal static class Integrations
 
     private sealed class Writer(INetcdV3Client client, string top, ILogger logger) : V3LeaderService(client, $"{top}/writer", logger)
     {
-        private readonly INetcdV3Client _client = client;
         private readonly string _key = $"{top}/settings/Mail";
 
         protected override Task ExecuteAsLeaderAsync(IV3Leadership leadership, CancellationToken stoppingToken) =>
-            _client.PutAsync(_key, """{"To":["a","b"]}""", cancellationToken: stoppingToken);
+            Client.PutAsync(_key, """{"To":["a","b"]}""", stoppingToken);
     }
 }

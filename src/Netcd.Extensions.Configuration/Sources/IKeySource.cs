@@ -1,6 +1,6 @@
 namespace Netcd.Extensions.Configuration.Sources;
 
-/// <summary>The keys that one provider loads, through the v2 or the v3 API. It owns its client.</summary>
+/// <summary>The keys that one provider loads, through the v2 or the v3 API.</summary>
 internal interface IKeySource : IDisposable
 {
     /// <summary>The directory or prefix of the keys.</summary>

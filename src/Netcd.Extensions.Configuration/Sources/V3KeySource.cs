@@ -1,6 +1,7 @@
 using Netcd.Client.V3;
 using Netcd.Client.V3.Keys;
 using Netcd.Client.V3.Watching;
+using Netcd.Extensions.Hosting.Connections;
 
 namespace Netcd.Extensions.Configuration.Sources;
 
@@ -15,25 +16,21 @@ internal sealed class V3KeySource : IKeySource
     private static readonly TimeSpan BackoffMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan BackoffMax = TimeSpan.FromSeconds(5);
 
+    private readonly V3Connection _connection;
+    private readonly bool _ownsConnection;
     private readonly NetcdV3Client _client;
     private readonly V3KeyRange _children;
     private readonly V3KeyRange? _rootKey; // Null if the prefix ends in a separator, so that the children's range covers it.
     private volatile TaskCompletionSource<NetcdV3Exception> _failedAttempt = NewSignal();
 
-    public V3KeySource(string prefix, NetcdV3ClientOptions options)
+    public V3KeySource(string prefix, V3Connection connection, bool ownsConnection)
     {
         Root = prefix;
         var isOneRange = prefix is "" or [.., '/' or ':'];
         _children = V3KeyRange.Prefix(isOneRange ? prefix : $"{prefix}/");
         _rootKey = isOneRange ? default(V3KeyRange?) : V3KeyRange.Of(prefix);
-        _client = new NetcdV3Client(options with
-        {
-            OnTransientFailure = failure =>
-            {
-                _failedAttempt.TrySetResult(failure);
-                options.OnTransientFailure?.Invoke(failure);
-            },
-        });
+        (_connection, _ownsConnection, _client) = (connection, ownsConnection, connection.Client);
+        connection.AttemptFailed += OnAttemptFailed;
     }
 
     public string Root { get; }
@@ -92,6 +89,10 @@ internal sealed class V3KeySource : IKeySource
             {
                 // The next listing has the changes that the watch cannot deliver.
             }
+            catch (ObjectDisposedException) when (!_ownsConnection)
+            {
+                return; // A host disposes its services before its configuration.
+            }
             catch (NetcdV3Exception failure)
             {
                 onFailure(failure); // The user may lack a permission, which can still be granted.
@@ -103,7 +104,16 @@ internal sealed class V3KeySource : IKeySource
         }
     }
 
-    public void Dispose() => _client.Dispose();
+    public void Dispose()
+    {
+        _connection.AttemptFailed -= OnAttemptFailed;
+        if (_ownsConnection)
+        {
+            _connection.Dispose();
+        }
+    }
+
+    private void OnAttemptFailed(NetcdV3Exception failure) => _failedAttempt.TrySetResult(failure);
 
     private static TaskCompletionSource<NetcdV3Exception> NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 

@@ -180,6 +180,40 @@ public sealed class V3ReloadTests
         Assert.Equal("Warning", (await cluster.V3Client.GetJsonAsync("/app/Logging", contract))?["Level"]);
     }
 
+    [Fact]
+    public async Task A_key_that_another_hides_is_reported_at_startup_and_after_each_write_of_it()
+    {
+        await using var cluster = await NetcdTestCluster.StartAsync();
+        await cluster.V3Client.PutAsync("/app/mail/host", "old");
+        await cluster.V3Client.PutAsync("/app/Mail/Host", "old");
+        using var configuration = Build(cluster, "/app/", _ => { });
+        Assert.StartsWith("The key /app/mail/host overrides /app/Mail/Host,", Assert.Single(_errors).Message, StringComparison.Ordinal);
+
+        await PutAndAwaitAsync(cluster.V3Client, configuration, "blue");
+        Assert.Single(_errors);
+        await cluster.V3Client.PutAsync("/app/Mail/Host", "new");
+        await PutAndAwaitAsync(cluster.V3Client, configuration, "green");
+        Assert.Equal((2, "old"), (_errors.Count, configuration["Mail:Host"]));
+        await cluster.V3Client.DeleteAsync("/app/mail/host");
+        await PutAndAwaitAsync(cluster.V3Client, configuration, "red");
+        Assert.Equal((2, "new"), (_errors.Count, configuration["Mail:Host"]));
+    }
+
+    [Fact]
+    public async Task A_key_may_override_the_JSON_above_it_but_the_reverse_is_reported()
+    {
+        await using var cluster = await NetcdTestCluster.StartAsync();
+        await cluster.V3Client.PutAsync("/app/A", """{"X":1}""");
+        await cluster.V3Client.PutAsync("/app/A/X", "2");
+        await cluster.V3Client.PutAsync("/app/b", """{"X":1}""");
+        await cluster.V3Client.PutAsync("/app/B/X", "2");
+
+        using var configuration = Build(cluster, "/app/", options => options.Format = ValueFormat.Json);
+
+        Assert.Equal(("2", "1"), (configuration["A:X"], configuration["B:X"]));
+        Assert.StartsWith("The key /app/b overrides /app/B/X,", Assert.Single(_errors).Message, StringComparison.Ordinal);
+    }
+
     private static string Describe(ConfigurationRoot configuration) => string.Join(
         ' ', configuration.AsEnumerable().Where(pair => pair.Value is not null).Select(pair => $"{pair.Key}={pair.Value}").Order());
 

@@ -16,7 +16,10 @@ public sealed class ClientPackageTests
     public void The_dependencies_are_the_clients_gRPC_and_Microsoft_Extensions(string project)
     {
         string[] allowed =
-            ["Netcd.Client", "Microsoft.Extensions.", "Microsoft.Bcl.", "System.", "Google.Protobuf", "Grpc.Core.Api", "Grpc.Net."];
+        [
+            "Netcd.Client", "Netcd.Extensions.Client", "Microsoft.Extensions.", "Microsoft.Bcl.", "System.", "Google.Protobuf",
+            "Grpc.Core.Api", "Grpc.Net.",
+        ];
         string[] buildOnly = ["Microsoft.CodeAnalysis.PublicApiAnalyzers", "Microsoft.NET.ILLink.Tasks"];
         var path = Path.Combine(BuiltPackages.Repository, "src", project, "packages.lock.json");
         using var lockFile = JsonDocument.Parse(File.ReadAllText(path));

@@ -7,9 +7,9 @@ namespace Netcd.Extensions.Hosting;
 
 /// <summary>Keeps an address in a key below a prefix while the application serves, and registers again after a lost lease.</summary>
 internal sealed class V3RegistrationService(
-    INetcdV3Client client, string prefix, Func<string> findAddress, IHostApplicationLifetime lifetime, ILogger logger) : BackgroundService
+    INetcdV3Client client, string prefix, Func<string> findAddress, TimeSpan ttl, IHostApplicationLifetime lifetime, ILogger logger)
+    : BackgroundService
 {
-    private static readonly TimeSpan Ttl = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -50,7 +50,7 @@ internal sealed class V3RegistrationService(
     {
         try
         {
-            var session = await client.OpenSessionAsync(Ttl, stopping).ConfigureAwait(false);
+            var session = await client.OpenSessionAsync(ttl, stopping).ConfigureAwait(false);
             await using var revoker = session.ConfigureAwait(false);
 
             // Service discovery reads the keys as an array, so a key must end in an Int32. The condition keeps another instance's key.

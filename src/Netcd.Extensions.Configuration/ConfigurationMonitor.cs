@@ -8,16 +8,17 @@ using Netcd.Extensions.Hosting.Connections;
 namespace Netcd.Extensions.Configuration;
 
 /// <summary>Connects an application's providers, which are older than its services, to its log and its health checks.</summary>
-internal sealed class ConfigurationMonitor(IServiceProvider services) : IHostedService, IHealthCheck
+internal sealed class ConfigurationMonitor(IConfigurationRoot configuration, IServiceProvider services) : IHostedService, IHealthCheck
 {
-    private IEnumerable<FailureReporter> Reporters => ((IConfigurationRoot)services.GetRequiredService<IConfiguration>()).Providers
-        .OfType<NetcdConfigurationProvider>().Select(static provider => provider.Reporter);
+    private IEnumerable<FailureReporter> Reporters =>
+        configuration.Providers.OfType<NetcdConfigurationProvider>().Select(static provider => provider.Reporter);
 
-    public static void AddTo(IServiceCollection services)
+    public static void AddTo(IHostApplicationBuilder builder)
     {
-        if (!services.Any(static service => service.ServiceType == typeof(ConfigurationMonitor)))
+        if (!builder.Services.Any(static service => service.ServiceType == typeof(ConfigurationMonitor)))
         {
-            services.AddSingleton(static provider => new ConfigurationMonitor(provider))
+            var configuration = (IConfigurationRoot)builder.Configuration;
+            builder.Services.AddSingleton(provider => new ConfigurationMonitor(configuration, provider))
                 .AddHostedService(static provider => provider.GetRequiredService<ConfigurationMonitor>())
                 .AddHealthChecks().AddCheck<ConfigurationMonitor>("netcd-configuration");
         }

@@ -44,7 +44,24 @@ public static class NetcdConfigurationExtensions
     /// <exception cref="InvalidOperationException">The named connection has no endpoint or is invalid.</exception>
     /// <exception cref="FormatException">The connection string is invalid.</exception>
     public static IConfigurationBuilder AddNetcdV3(this IConfigurationBuilder builder, string prefix, string connectionString) =>
-        builder.AddNetcdV3(prefix, options => options.Client = ReadOptions(builder, connectionString));
+        builder.AddNetcdV3(prefix, connectionString, static _ => { });
+
+    /// <summary>Adds all v3 keys below a prefix.</summary>
+    /// <param name="builder">The configuration builder.</param>
+    /// <param name="prefix">The prefix, such as <c>/app/</c>.</param>
+    /// <param name="connectionString">A connection string, or the name of a connection.</param>
+    /// <param name="configure">Sets other options.</param>
+    /// <inheritdoc cref="AddNetcdV3(IConfigurationBuilder, string, string)" path="/exception"/>
+    public static IConfigurationBuilder AddNetcdV3(
+        this IConfigurationBuilder builder, string prefix, string connectionString, Action<NetcdV3ConfigurationOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        return builder.AddNetcdV3(prefix, options =>
+        {
+            options.Client = ReadOptions(builder, connectionString);
+            configure(options);
+        });
+    }
 
     /// <summary>Adds all v3 keys below a prefix.</summary>
     /// <param name="builder">The configuration builder.</param>
@@ -74,19 +91,24 @@ public static class NetcdConfigurationExtensions
     /// Selects <c>ConnectionStrings:NAME</c> and the section <c>Netcd:NAME</c>. All prefixes with this name share one client, which is
     /// also that of <c>AddNetcdV3Client</c>.
     /// </param>
-    /// <param name="configure">Sets other options. If it replaces the client's options, the prefix gets a client of its own.</param>
     /// <exception cref="InvalidOperationException">The connection is invalid, or the settings cannot be read.</exception>
+    public static IHostApplicationBuilder AddNetcdV3(this IHostApplicationBuilder builder, string prefix, string connectionName) =>
+        builder.AddNetcdV3(prefix, connectionName, static _ => { });
+
+    /// <inheritdoc cref="AddNetcdV3(IHostApplicationBuilder, string, string)"/>
+    /// <remarks>If <paramref name="configure"/> replaces the client's options, the prefix gets a client of its own.</remarks>
     public static IHostApplicationBuilder AddNetcdV3(
-        this IHostApplicationBuilder builder, string prefix, string connectionName, Action<NetcdV3ConfigurationOptions>? configure = null)
+        this IHostApplicationBuilder builder, string prefix, string connectionName, Action<NetcdV3ConfigurationOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(prefix);
+        ArgumentNullException.ThrowIfNull(configure);
         var shared = V3Connection.Of(builder, connectionName);
         var options = new NetcdV3ConfigurationOptions { Client = shared.Options };
-        configure?.Invoke(options);
+        configure(options);
         var isOwn = options.Client != shared.Options;
         builder.Configuration.Add(
             new Source(() => new V3KeySource(prefix, isOwn ? new V3Connection(options.Client) : shared, isOwn), options));
-        ConfigurationMonitor.AddTo(builder.Services);
+        ConfigurationMonitor.AddTo(builder);
         return builder;
     }
 

@@ -32,13 +32,8 @@ public abstract class V3UpdateContract(SharedV3Server server) : V3ClientOnServer
     [Fact]
     public async Task Updates_of_several_keys_take_turns_after_a_conflict()
     {
-        await Client.PutAsync(Key, "", Deadline);
-        var turn = await ReadModifyWrite.QueueOf(Updater).WaitAsync([Key], claimed: [Key], Deadline);
-        var updates = Task.WhenAll(Enumerable.Range(0, 100).Select(number => Updater.UpdateManyAsync(
+        await Task.WhenAll(Enumerable.Range(0, 100).Select(number => Updater.UpdateManyAsync(
             [$"{Prefix}{number}", Key], entries => [V3Operation.Put(Key, Append(entries[1]))], Deadline)));
-
-        turn.Dispose();
-        await updates;
 
         // An update has one attempt without a turn. Each of those that succeeds can cost the holder of the turn another attempt.
         Assert.InRange(_attempts, 100, 200);

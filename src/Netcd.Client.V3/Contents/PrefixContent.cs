@@ -31,7 +31,7 @@ public sealed class PrefixContent
     /// </summary>
     public IReadOnlyList<V3Change> Changes { get; }
 
-    /// <summary>False from when the client notices that the watch is interrupted until the content has the changes that it missed.</summary>
+    /// <summary>False from when the client notices that the watch is interrupted until the content has caught up.</summary>
     public bool IsCurrent { get; }
 
     /// <summary>Returns the content that a listing shows.</summary>

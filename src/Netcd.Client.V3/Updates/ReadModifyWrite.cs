@@ -84,6 +84,6 @@ internal static class ReadModifyWrite
 
     /// <summary>Measures the pause in attempts, so that it fits both a fast cluster and a distant one.</summary>
     private static TimeSpan PauseAfter(int conflicts, TimeSpan attempt) =>
-        TimeSpan.FromSeconds(Math.Min(attempt.TotalSeconds * (4 << Math.Min(conflicts, 16)), PauseMax.TotalSeconds))
-        * (1 - Random.Shared.NextDouble());
+        TimeSpan.FromSeconds(Math.Min(attempt.TotalSeconds * (1 << Math.Min(conflicts, 16)), PauseMax.TotalSeconds))
+        * (1 - (Random.Shared.NextDouble() * 0.75));
 }

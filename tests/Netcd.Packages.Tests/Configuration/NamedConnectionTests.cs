@@ -30,7 +30,7 @@ public sealed class NamedConnectionTests : IDisposable
         using var manager = new ConfigurationManager();
         var builder = isManager ? (IConfigurationBuilder)manager : new ConfigurationBuilder();
 
-        var settings = builder.AddInMemoryCollection(SettingsOf(cluster.ConnectionString)).AddNetcdV3("/app/", "store").Build();
+        var settings = builder.AddInMemoryCollection(SettingsOf(cluster.ConnectionString)).AddNetcdV3("/app/", "store", Patient).Build();
 
         using var disposer = (IDisposable)settings;
         Assert.Equal("blue", settings["colour"]);

@@ -14,6 +14,8 @@ namespace Netcd.Packages.Tests.Hosting;
 /// <summary>The registration of a service's instance.</summary>
 public sealed class V3RegistrationTests : IDisposable
 {
+    private static readonly TimeSpan Ttl = TimeSpan.FromHours(1);
+
     private readonly RecordingLog _log = new();
     private readonly TestClock _clock = new(DateTimeOffset.UnixEpoch);
 
@@ -25,8 +27,8 @@ public sealed class V3RegistrationTests : IDisposable
         await using var cluster = await NetcdTestCluster.StartAsync();
         using var host = Build(cluster.V3Client, services => services
             .AddNetcdV3Registration("/mail/http", provider =>
-                $"http://a:1/{provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.IsCancellationRequested}")
-            .AddNetcdV3Registration("/mail/smtp/", _ => "a:25"));
+                $"http://a:1/{provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.IsCancellationRequested}", Ttl)
+            .AddNetcdV3Registration("/mail/smtp/", _ => "a:25", Ttl));
 
         await host.StartAsync();
 
@@ -44,11 +46,11 @@ public sealed class V3RegistrationTests : IDisposable
     {
         await using var cluster = await NetcdTestCluster.StartAsync();
         var client = cluster.CreateV3Client(OnTestClock);
-        using var host = Build(client, services => services.AddNetcdV3Registration("/mail", _ => "http://a:1"));
+        using var host = Build(client, services => services.AddNetcdV3Registration("/mail", _ => "http://a:1", Ttl));
         await host.StartAsync();
         await Poll.UntilLoggedAsync("Registered", () => _log.All);
 
-        _clock.StepWallClock(TimeSpan.FromMinutes(1));
+        _clock.StepWallClock(Ttl);
         _clock.Advance(TimeSpan.FromSeconds(1));
 
         await Poll.UntilAsync("it registers again", () => _log.Count("Registered") == 2);
@@ -61,7 +63,7 @@ public sealed class V3RegistrationTests : IDisposable
         await using var cluster = await NetcdTestCluster.StartAsync();
         await V3Users.EnableAsync(cluster.V3Client);
         var client = cluster.CreateV3Client(options => V3Users.AsUser(OnTestClock(options)));
-        using var host = Build(client, services => services.AddNetcdV3Registration("/mail", _ => "http://a:1"));
+        using var host = Build(client, services => services.AddNetcdV3Registration("/mail", _ => "http://a:1", Ttl));
         await host.StartAsync();
         await Poll.UntilLoggedAsync($"Cannot register below /mail/, and will try again: {V3Errors.PermissionDenied}", () => _log.All);
         await V3Users.GrantAsync(cluster.CreateV3Client(V3Users.AsRoot), "/mail/");

@@ -20,7 +20,11 @@ public static class NetcdV3Registrations
     /// <param name="ttl">How long the key outlives a crashed instance, rounded up to seconds. Default 10 s.</param>
     /// <param name="serviceKey">The client's service key, or null for the unkeyed client.</param>
     public static IServiceCollection AddNetcdV3Registration(
-        this IServiceCollection services, string prefix, Func<IServiceProvider, string> address, TimeSpan? ttl = null, object? serviceKey = null)
+        this IServiceCollection services,
+        string prefix,
+        Func<IServiceProvider, string> address,
+        TimeSpan? ttl = null,
+        object? serviceKey = null)
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentException.ThrowIfNullOrEmpty(prefix);

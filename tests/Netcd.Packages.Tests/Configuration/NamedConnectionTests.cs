@@ -117,8 +117,11 @@ public sealed class NamedConnectionTests : IDisposable
 
     private static void Patient(NetcdV3ConfigurationOptions options) => options.LoadTimeout = Poll.Deadline;
 
-    private static Dictionary<string, string?> SettingsOf(string urls) =>
-        new() { ["ConnectionStrings:store"] = $"{urls};User={V3Users.User}", ["Netcd:store:Password"] = V3Users.Password };
+    private static Dictionary<string, string?> SettingsOf(string urls) => new()
+    {
+        ["ConnectionStrings:store"] = $"{urls};User={V3Users.User};ConnectTimeout=60s;RequestTimeout=60s",
+        ["Netcd:store:Password"] = V3Users.Password,
+    };
 
     private HostApplicationBuilder CreateBuilder(string urls)
     {

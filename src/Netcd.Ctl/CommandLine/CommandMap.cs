@@ -128,7 +128,7 @@ internal sealed class CommandMap(Func<Command> program)
         new(FlagKind.Text, "password-file", "read the password from this `file`"),
         new(FlagKind.Text, "write-out, w", "the output `format`: simple or json; for some commands also table or yaml")
         {
-            Choices = ["simple", "json", "table", "fields", "protobuf"],
+            Choices = ["simple", "json", "table", "fields", "protobuf", "yaml"],
         },
         new(FlagKind.Duration, "command-timeout", "how much `time` a short command may take", "5s"),
         new(FlagKind.Text, "api", "2 or 3: the `API` whose keys are meant, by default the one that the cluster uses")

@@ -99,6 +99,7 @@ internal static class CompletionCommand
         {
             table.Add(
                 (command.Name, $"{string.Join(' ', command.Subcommands.Select(inner => inner.Name))} {Names(FlagsOf(command))}".Trim()));
+            table.Add(($"help {command.Name}", string.Join(' ', command.Subcommands.Select(inner => inner.Name))));
             table.AddRange(command.Subcommands.Select(inner => ($"{command.Name} {inner.Name}", Names(FlagsOf(inner)))));
         }
 

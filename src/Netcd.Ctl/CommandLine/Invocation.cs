@@ -1,4 +1,4 @@
-using System.Runtime.CompilerServices;
+using System.Collections.Concurrent;
 using Netcd.Ctl.Output;
 
 namespace Netcd.Ctl.CommandLine;
@@ -28,8 +28,8 @@ internal sealed record Invocation(
     /// <summary>Explains a refused login.</summary>
     public PasswordHint PasswordHint { get; } = new();
 
-    /// <summary>The last failed attempt of a v3 request. etcdctl's error for it says only that the deadline was exceeded.</summary>
-    public StrongBox<Exception?> LastFailure { get; } = new();
+    /// <summary>The last failure of a v3 command at each endpoint. etcdctl's error says only that the deadline was exceeded.</summary>
+    public ConcurrentDictionary<Uri, Exception> LastFailures { get; } = [];
 
     /// <summary>A command on keys calls it if it has found none. It says so if only the other API is in use.</summary>
     public Func<Task> OnNothingFound { get; init; } = static () => Task.CompletedTask;

@@ -73,6 +73,8 @@ internal sealed class ParsedFlags(IReadOnlyList<CommandFlag> flags)
         return problem;
     }
 
+    public void Unset(string name) => _given.Remove(GetFlag(name));
+
     /// <summary>Returns the error for a flag that was given by both its long and its short name, or null.</summary>
     public string? DuplicateFormError() =>
         flags.Select(flag => flag.AllNames.Where(_names.Contains).ToArray()).FirstOrDefault(names => names.Length > 1) is { } two

@@ -47,6 +47,11 @@ internal static partial class PosixFlagParser
             return null;
         }
 
+        if (values.IsOwnGrammar)
+        {
+            return Mistakes.InvalidValue(flag, flag.Name, value);
+        }
+
         var reason = problem == "parse error" ? "invalid syntax" : problem;
         var quoted = GoStrings.Quote(value);
         var names = flag.AllNames is [var name, var letter] ? $"-{letter}, --{name}" : $"--{flag.Name}";

@@ -11,7 +11,6 @@ namespace Netcd.Ctl.Connections;
 internal static class ConnectionFailure
 {
     private const string Prefix = "Error:  ";
-    private const string NoMember = "no member accepts connections";
 
     /// <summary>Gives the error of one of netcdctl's own commands that message and its exit code. Lines before it stay.</summary>
     public static CommandException Unify(Invocation call, CommandException error) => Describe(call, error) is { } cause
@@ -23,38 +22,48 @@ internal static class ConnectionFailure
     {
         ClusterUnavailableException { MayBeDone: true } or NetcdV3Exception { MayHaveBeenApplied: true } or null => null,
         _ when V3Probe.IsWrongPassword(failure) => $"{failure.Message}. Check --user and its password.",
-        ClusterUnavailableException unavailable => Describe(call, unavailable.Failures),
-        NetcdV3Exception { Endpoint: { } endpoint, InnerException: { } cause and not NetcdV3Exception } => Describe(call, endpoint, cause),
+        ClusterUnavailableException { Failures: var all } => Describe(call, [.. all.Select(static one => (one.Endpoint, one.Exception))]),
+        NetcdV3Exception { Endpoint: { } endpoint, InnerException: { } cause and not NetcdV3Exception } =>
+            Describe(call, [(endpoint, cause)]),
         _ => Describe(call, failure.InnerException),
     };
 
-    /// <summary>A member that is there says more than one that is missing.</summary>
-    private static string? Describe(Invocation call, IEnumerable<EndpointFailure> failures)
+    /// <summary>Describes the last failure at each endpoint. A member that is there says more than one that is missing.</summary>
+    public static string? Describe(Invocation call, (Uri Endpoint, Exception Failure)[] attempts)
     {
-        string?[] causes = [.. failures.Select(failure => Describe(call, failure.Endpoint, failure.Exception))];
-        return causes.Contains(null) ? null : causes.MinBy(static cause => cause!.StartsWith(NoMember, StringComparison.Ordinal));
+        var present = Array.FindAll(attempts, static attempt => WhyMissing(attempt.Endpoint, attempt.Failure) is null);
+        if (present is [] && attempts is [var first, ..])
+        {
+            var places = attempts.Select(static attempt => PlaceOf(attempt.Endpoint)).Distinct().Order(StringComparer.Ordinal);
+            return $"no member accepts connections at {string.Join(',', places)}: {WhyMissing(first.Endpoint, first.Failure)}. "
+                + "Check the address, and that a member runs there.";
+        }
+
+        string?[] causes = [.. present.Select(attempt => DescribeTls(call, attempt.Endpoint, attempt.Failure))];
+        return causes.Contains(null) ? null : causes.FirstOrDefault();
     }
 
-    private static string? Describe(Invocation call, Uri endpoint, Exception failure)
+    private static string PlaceOf(Uri endpoint) => SingleLine.Escape(endpoint.OriginalString);
+
+    private static string? WhyMissing(Uri endpoint, Exception failure) => failure.GetBaseException() switch
     {
-        var (given, isSecure) = (EndpointList.Describe(call), endpoint.Scheme is "https" or "unixs");
-        var place = SingleLine.Escape(given.Contains(endpoint.Authority, StringComparison.Ordinal) ? given : endpoint.OriginalString);
-        var tls = isSecure ? TlsErrorMessages.ToGoMessage(failure) : null;
-        var missing = failure.GetBaseException() switch
-        {
-            SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "connection refused",
-            SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain } => "no such host",
-            SocketException { SocketErrorCode: SocketError.HostUnreachable or SocketError.NetworkUnreachable } => "no route to host",
-            SocketException when endpoint.Scheme == "unix" => "no such socket",
-            TimeoutException => "i/o timeout",
-            _ => null,
-        };
-        return missing is not null ? $"{NoMember} at {place}: {missing}. Check --endpoints, and that a member runs there."
+        SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "connection refused",
+        SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain } => "no such host",
+        SocketException { SocketErrorCode: SocketError.HostUnreachable or SocketError.NetworkUnreachable } => "no route to host",
+        SocketException { SocketErrorCode: SocketError.AddressNotAvailable } when endpoint.Scheme is "unix" or "unixs" => "no such socket",
+        TimeoutException => "i/o timeout",
+        _ => null,
+    };
+
+    /// <summary>A member refuses a client's certificate after the handshake, with an alert or without a word.</summary>
+    private static string? DescribeTls(Invocation call, Uri endpoint, Exception failure)
+    {
+        var (place, tls) = (PlaceOf(endpoint), TlsErrorMessages.ToGoMessage(failure));
+        var isClosed = tls is not null || failure.GetBaseException() is IOException or SocketException or AuthenticationException;
+        return endpoint.Scheme is not ("https" or "unixs") || !isClosed ? null
             : tls?.StartsWith("x509: ", StringComparison.Ordinal) == true
                 ? $"the certificate of the member at {place} is not trusted: {tls}. Check --cacert, the endpoint's name and the clock."
             : tls?.StartsWith("tls: ", StringComparison.Ordinal) == true ? $"TLS has failed at {place}: {tls}."
-            : !isSecure || (tls is null && failure.GetBaseException() is not (IOException or SocketException or AuthenticationException))
-                ? null
             : CertificateFlags.HasCertificate(call)
                 ? $"the member at {place} has closed the connection, probably since it refuses the client certificate. Check that "
                     + "--cert is valid, and signed by a CA that the member trusts."

@@ -17,16 +17,9 @@ internal sealed class V3FailureLog(Invocation call)
     /// <summary>The time at which each failure first occurred; null once it is reported.</summary>
     private readonly Dictionary<string, long?> _failures = [];
 
-    private readonly Dictionary<Uri, NetcdV3Exception> _lastOfEndpoint = [];
-
-    /// <summary>Counts the endpoints at which the last attempt has found no member, or a bad certificate.</summary>
-    public int CountUnreachable()
-    {
-        lock (_failures)
-        {
-            return _lastOfEndpoint.Values.Count(failure => ConnectionFailure.Describe(call, failure) is not null);
-        }
-    }
+    /// <summary>Says why the endpoints that have failed cannot be reached; null if one has failed for another reason.</summary>
+    public static string? DescribeUnreachable(Invocation call) =>
+        ConnectionFailure.Describe(call, [.. call.LastFailures.Select(static last => (last.Key, last.Value))]);
 
     public void Add(NetcdV3Exception failure)
     {
@@ -34,9 +27,10 @@ internal sealed class V3FailureLog(Invocation call)
         var text = $"{failure.Endpoint?.OriginalString}: {reason ?? failure.Message}";
         lock (_failures)
         {
-            if (failure.Endpoint is { } endpoint)
+            // The end of a request repeats its last attempt's failure, unless the member was there and did not respond.
+            if (failure.Endpoint is { } endpoint && failure is not { Status: StatusCode.DeadlineExceeded, InnerException: not null })
             {
-                call.LastFailure.Value = _lastOfEndpoint[endpoint] = failure;
+                call.LastFailures[endpoint] = failure;
             }
 
             if (failure.MayHaveBeenApplied)

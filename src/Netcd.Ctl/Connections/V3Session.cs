@@ -91,7 +91,8 @@ internal sealed class V3Session : IDisposable
             await status.WaitAsync(_call.Global.Duration("command-timeout"), _call.Clock)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // A refusal shows that there is a member.
         }
-        while (!status.IsCompleted && _failures.CountUnreachable() < client.Options.Endpoints.Distinct().Count());
+        while (!status.IsCompleted && (_call.LastFailures.Count < client.Options.Endpoints.Distinct().Count()
+            || V3FailureLog.DescribeUnreachable(_call) is null));
 
         if (!status.IsCompleted)
         {

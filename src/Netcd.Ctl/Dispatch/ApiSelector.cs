@@ -188,6 +188,6 @@ internal sealed class ApiSelector(IReadOnlyList<Command> v2Commands, Command v3R
         public Command? V3Leaf => Words is [_, var second, ..] ? V3?.Subcommands.FirstOrDefault(command => command.Name == second) : null;
 
         /// <summary>Those of the command and of its group, without the global ones.</summary>
-        public CommandFlag[] V3Flags => [.. V3?.Flags ?? [], .. V3Leaf?.Flags ?? []];
+        public CommandFlag[] V3Flags => [.. V3?.Flags ?? [], .. V3?.ExtraFlags ?? [], .. V3Leaf?.Flags ?? []];
     }
 }

@@ -101,7 +101,7 @@ internal sealed class V3CommandLineTool(Command root)
 
     private static CommandException Explain(Invocation call, CommandException error) => call.PasswordHint.Explain(
         !call.IsEtcdctl && error.Message.Contains(V3Session.DeadlineExceeded, StringComparison.Ordinal)
-            && ConnectionFailure.Describe(call, call.LastFailure.Value) is { } cause
+            && V3FailureLog.DescribeUnreachable(call) is { } cause
             ? new CommandException(error.ExitCode, $"{error.Message}: {cause}")
             : error);
 

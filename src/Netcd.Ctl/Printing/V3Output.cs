@@ -28,7 +28,9 @@ internal sealed class V3Output
         Format = call.Global.Text("write-out");
         if (!WriteOut.Choices.Contains(Format))
         {
-            throw V3Exit.Error(V3Exit.BadFeature, "unsupported output format");
+            throw V3Exit.Error(
+                V3Exit.BadFeature,
+                call.IsEtcdctl ? "unsupported output format" : Mistakes.UnknownFormat(Format, "this command", WriteOut.Choices));
         }
     }
 

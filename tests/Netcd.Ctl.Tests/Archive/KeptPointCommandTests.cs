@@ -24,6 +24,8 @@ public sealed class KeptPointCommandTests : ContinuousBackupTest
             Assert.Matches(@"^Kept v1.2 of history \w+: \S+ \(revision 2,", await SucceedAsync("archive", "keep", "v1.2"));
             await member.PutAsync("app/a", "mistake");
             await member.PutAsync("app/b", "mistake");
+            await WaitForAsync("(revision 4,");
+            Assert.Matches(@"^.* app/a\b.*\n.* app/b\b.*\n$", await SucceedAsync("archive", "changes", "app/", "--kept", "v1.2"));
 
             await SucceedAsync("--endpoints", member.Url, "undo", "app/", "--kept", "v1.2");
 
@@ -39,7 +41,6 @@ public sealed class KeptPointCommandTests : ContinuousBackupTest
 
         Assert.Equal(2, (long?)JsonNode.Parse(await SucceedAsync("archive", "list", "-w", "json"))?["revision"]);
         await SucceedAsync("archive", "verify", "--kept", "v1.2");
-        Assert.Matches(@"^.* app/a\b.*\n$", await SucceedAsync("archive", "changes", "app/", "--kept", "v1.2"));
         string[] restore = ["restore", "--output-dir", Folder.Child("new")];
         await AssertFailsAsync("only kept points", restore);
         await AssertFailsAsync("is only", [.. restore, "--kept", "v1.2", "--at", "0s"]);

@@ -103,6 +103,9 @@ public sealed class GrammarTests
     [InlineData("", "put /k v --ttl 5 --lease 1", 128, "cannot be combined")]
     [InlineData("", "diff /a /b", 1, "two snapshot files")]
     [InlineData("", "diff /a --prefix --exact --rev 2", 1, "only one of --prefix and --exact")]
+    [InlineData("", "put /k v --ttl 500ms", 1, "--ttl takes whole seconds")]
+    [InlineData("", "get /k -w yaml", 128, "only for Kubernetes' objects")]
+    [InlineData("", "get /k -w jsno", 4, "It has simple, json, table")]
     [InlineData("", "du -w yaml", 1, "It has simple and json.")]
     public async Task A_mistake_gets_one_line_with_the_remedy(string api, string line, int exitCode, string remedy)
     {

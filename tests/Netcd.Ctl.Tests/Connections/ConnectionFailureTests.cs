@@ -61,41 +61,40 @@ public sealed class ConnectionFailureTests : IDisposable
         Assert.Equal(0, (await Netcdctl.RunAtAsync(options.ClientUrl, "user", "add", "root:right")).ExitCode);
         Assert.Equal(0, (await Netcdctl.RunAtAsync(options.ClientUrl, "auth", "enable", "--api", "3")).ExitCode);
         var (down, secure) = ($"http://127.0.0.1:{FreePorts.Take()}", options.SecureClientUrl);
+        var missing = $"no member accepts connections at {down}: connection refused.";
 
-        await Task.WhenAll(
-            WalkAsync(down, "", $"no member accepts connections at {down}: connection refused."),
-            WalkAsync(down, "--api 3", $"no member accepts connections at {down}: connection refused."),
+        var odd = await Task.WhenAll(
+            WalkAsync(down, "", missing),
+            WalkAsync(down, "--api 3", missing),
             WalkAsync(secure, $"--cacert {_files.UntrustedAuthority.File}", $"the certificate of the member at {secure} is not trusted: "),
             WalkAsync(secure, $"--cacert {ca}", $"the member at {secure} has closed the connection. It probably wants a client cert"),
             WalkAsync(options.ClientUrl, "--user root:wrong", "etcdserver: authentication failed, invalid user ID or password. Check"),
-            AssertV3Async(down, "get k", 1), AssertV3Async(down, "put k v", 1), AssertV3Async(down, "lease list", 2),
-            AssertV3Async(down, $"snapshot save {_files.Child("saved.db")}", 5));
+            RunV3Async(down, "get k", 1, missing), RunV3Async(down, "put k v", 1, missing), RunV3Async(down, "lease list", 2, missing),
+            RunV3Async(down, $"snapshot save {_files.Child("saved.db")}", 5, missing),
+            RunV3Async($"{secure},{down}", $"put k v --cacert {ca}", 1, "wants a client certificate"));
+
+        Assert.True(odd.All(static text => text == ""), string.Join('\n', odd));
     }
 
-    /// <summary>Without flags for longer timeouts, since those would end the commands that have none.</summary>
-    private static async Task AssertV3Async(string endpoint, string line, int exitCode)
+    /// <summary>Returns the result if it is wrong. A command without a timeout gets none, since that would hide its own.</summary>
+    private static async Task<string> RunV3Async(string endpoints, string line, int exitCode, string message)
     {
         string[] timeouts = line[0] is 'g' or 'p' ? ["--timeout", "30s", "--total-timeout", "30s"] : [];
-        var result = await Netcdctl.RunAsync("netcdctl", ["--endpoints", endpoint, .. timeouts, .. line.Split(' ')], input: "");
-
-        Assert.True(result.ExitCode == exitCode, $"{line}: {result}");
-        Assert.Contains($"no member accepts connections at {endpoint}", LastLine(result), StringComparison.Ordinal);
+        var result = await Netcdctl.RunAsync("netcdctl", ["--endpoints", endpoints, .. timeouts, .. line.Split(' ')], input: "");
+        return result.ExitCode == exitCode && LastLine(result).Contains(message, StringComparison.Ordinal) ? "" : $"{line}: {result}";
     }
 
     private static string LastLine(CtlResult result) => result.Errors.TrimEnd().Split('\n')[^1];
 
-    private async Task WalkAsync(string endpoint, string flags, string message)
+    /// <summary>Returns the results that lack the message, or differ from the first one.</summary>
+    private async Task<string> WalkAsync(string endpoint, string flags, string message)
     {
         var results = await Task.WhenAll(
             from command in _arguments
             where flags != "--api 3" || Declared.Own[command.Key].Flags.Any(static flag => flag.Name == "api")
-            let line = $"{command.Key} {command.Value.Replace("ENDPOINT", endpoint)} {flags}"
-            select RunAsync(line));
-
-        var odd = results.Where(one =>
-            one.Result.ExitCode != 2 || !LastLine(one.Result).StartsWith($"Error:  {message}", StringComparison.Ordinal));
-        Assert.True(!odd.Any(), string.Join('\n', odd));
-        Assert.Single(results.Select(static one => LastLine(one.Result)).Distinct());
+            select RunAsync($"{command.Key} {command.Value.Replace("ENDPOINT", endpoint)} {flags}"));
+        return string.Join('\n', results.Where(one => one.Result.ExitCode != 2 || LastLine(one.Result) != LastLine(results[0].Result)
+            || !LastLine(one.Result).StartsWith($"Error:  {message}", StringComparison.Ordinal)));
 
         async Task<(string Line, CtlResult Result)> RunAsync(string line) =>
             (line, await Netcdctl.RunAtAsync(endpoint, line.Split(' ', StringSplitOptions.RemoveEmptyEntries)));

@@ -34,7 +34,7 @@ public sealed class OtherApiTests : IDisposable
 
         await member.V2.Keys.DeleteAsync("/message");
         await AssertNotesAsync(member, "only v3", "get /other --api 2", "rm /other", "ls --api 2");
-        Assert.Equal("/other\n", (await member.RunAsync("ls")).Output);
+        Assert.Equal("/other\n", (await member.RunAsync("ls", "-p", "--sort")).Output);
     }
 
     [Theory, InlineData("netcd"), InlineData("etcd")]

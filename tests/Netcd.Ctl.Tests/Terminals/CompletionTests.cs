@@ -22,7 +22,8 @@ public sealed class CompletionTests
         { "get /a --prefix --q", "--quorum" },
         { "snapshot ", "restore save status" },
         { "endpoint status --c", "--cacert --cert --cluster --command-timeout" },
-        { "put a b --write-out ", "fields json protobuf simple table" },
+        { "put a b --write-out ", "fields json protobuf simple table yaml" },
+        { "help archive ch", "changes" },
         { "get member --so", "--sort --sort-by" }, // A key may have the same name as a command.
         { "user list --u", "--user" },
         { "completion po", "powershell" },

@@ -21,11 +21,12 @@ internal static class ChangesCommand
             IsEtcdctlCommand = false,
             Flags =
             [
-                .. ArchiveFlags.Source, ArchiveFlags.Kept, .. PastFlags.OfSnapshot, ApiChoice.Flag, .. PastFlags.Objects,
-                RoutineChanges.ShowAll, .. PastFlags.Extent,
+                .. ArchiveFlags.Source, .. PastFlags.OfSnapshot, ApiChoice.Flag, .. PastFlags.Objects, RoutineChanges.ShowAll,
+                .. PastFlags.Extent,
                 new(FlagKind.Switch, "diff", "show each change as a diff"),
                 .. PastFlags.Secrets,
                 new(FlagKind.Text, "since", $"the start, such as {TimeArgument.Forms}") { AlsoCalled = "at" },
+                ArchiveFlags.Kept with { Usage = "start after the kept point with this `name`" },
                 new(FlagKind.Text, "until", "the end, in the same form") { AlsoCalled = "to-at" },
             ],
             Activity = "searching for changes",
@@ -35,6 +36,8 @@ internal static class ChangesCommand
     private static async Task<int> RunAsync(Invocation call)
     {
         var request = PastRequest.Parse(call);
+        var kept = ArchiveFlags.KeptOf(call) is null ? (ArchivePoint?)null : await LeaveKeptPointAsync(call);
+        request = kept is { } start ? request with { Period = (start.Time, request.Period.Until) } : request;
         var key = ArgumentBytes.Encode(KeyRequest.ArgumentOf(call));
         var asked = new KeyRequest(call, call.Flags.Switch("exact") ? V3KeyRange.Of(key) : V3KeyRange.Prefix(key));
         using var cluster = request.NamesCopy ? null : V3Clients.Open(call);
@@ -48,7 +51,9 @@ internal static class ChangesCommand
             IReadOnlyList<string> lacks;
             try
             {
-                lacks = await source.ListChangesAsync(request, needsValues ? keys.Selection : keys.Selection.WithoutValues(), list.Add);
+                lacks = await source.ListChangesAsync(
+                    request, needsValues ? keys.Selection : keys.Selection.WithoutValues(),
+                    change => !(change.After.Archived?.Id.Index <= kept?.Id.Index) && list.Add(change));
             }
             finally
             {
@@ -73,6 +78,21 @@ internal static class ChangesCommand
                 yield return source;
             }
         });
+    }
+
+    /// <summary>A kept point has only one state, so the flags then name the timeline that has the changes after it.</summary>
+    private static async Task<ArchivePoint> LeaveKeptPointAsync(Invocation call)
+    {
+        var point = call.Flags.Has("since") ? throw CommandException.Usage("give only one of --kept and --since") : default(ArchivePoint);
+        await ArchiveSession.RunAsync(call, session =>
+        {
+            var coverage = session.OpenReader(ownTimeline: null, ArchiveSession.ScratchFolder).Coverage;
+            point = coverage.End;
+            call.Flags.Unset(ArchiveFlags.Kept.Name);
+            call.Flags.Set(call.Flags.Find("history")!, "history", coverage.TimelineId);
+            return Task.FromResult(ExitCode.Success);
+        });
+        return point;
     }
 
     /// <summary>A mistyped name must not pass for an object without a change. Such an object exists at the end of the period.</summary>

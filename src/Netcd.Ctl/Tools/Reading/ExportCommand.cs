@@ -29,7 +29,8 @@ internal static class ExportCommand
         Flags =
         [
             ApiChoice.Flag, new(FlagKind.Switch, "yaml, y", "write YAML and not JSON, as for a file whose name ends in .yaml"),
-            PastFlags.Exact with { Usage = "the argument is one v3 key, which the file names in full" }, .. PastExport.Flags,
+            PastFlags.Exact with { Usage = "the argument is one key, not a directory; a v3 key keeps its full name" },
+            .. PastExport.Flags,
         ],
         Formats = ["simple", "json", "yaml"],
         Activity = "exporting",

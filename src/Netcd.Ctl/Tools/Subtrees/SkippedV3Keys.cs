@@ -41,7 +41,8 @@ internal static class SkippedV3Keys
         if (count > 0)
         {
             Note(call, $"Skipping {Pluralizer.Keys(count)} outside the v3 prefix {prefix}: {string.Join(", ", names.Take(NamedKeysMax))}"
-                + $"{(count > NamedKeysMax ? " and more" : "")}. For all keys, give the prefix \"\".");
+                + $"{(count > NamedKeysMax ? " and more" : "")}. For all keys, give the prefix \"\"."
+                + (call.Flags.Find("exact") is null || prefix == "/" ? "" : " For only that one, add --exact."));
         }
 
         return count;

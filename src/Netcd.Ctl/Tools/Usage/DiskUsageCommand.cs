@@ -48,8 +48,14 @@ internal sealed class DiskUsageCommand(Invocation call, string prefix)
         }
 
         var options = V2Session.OptionsOf(call);
-        var isWhole = await ReadV2Async(options) & await ReadV3Async(options);
-        return isWhole ? ExitCode.Success : ExitCode.ServerError;
+        var v2Failure = await ReadV2Async(options);
+        var hasV3 = await ReadV3Async(options, v2Failure);
+        if (v2Failure is not null)
+        {
+            call.Console.Errors.WriteLine($"The v2 keys are not counted: {FailureMessages.Format(call, v2Failure)}");
+        }
+
+        return hasV3 && v2Failure is null ? ExitCode.Success : ExitCode.ServerError;
     }
 
     private void ReadSnapshot(string path)
@@ -74,7 +80,7 @@ internal sealed class DiskUsageCommand(Invocation call, string prefix)
         call.Console.Errors.WriteLine("Note: This file has no v2 keys.");
     }
 
-    private async Task<bool> ReadV2Async(NetcdClientOptions options)
+    private async Task<NetcdException?> ReadV2Async(NetcdClientOptions options)
     {
         var counter = new UsageCounter(_prefix, _depth);
         try
@@ -85,26 +91,26 @@ internal sealed class DiskUsageCommand(Invocation call, string prefix)
                 Print("v2", counter);
             }
 
-            return true;
-        }
-        catch (NetcdException problem) when (FailureMessages.IsFinal(problem))
-        {
-            throw new CommandException(ExitCode.BadConnection, FailureMessages.Describe(call, problem), problem);
+            return null;
         }
         catch (NetcdException problem)
         {
-            call.Console.Errors.WriteLine($"The v2 keys are not counted: {FailureMessages.Format(call, problem)}");
-            return false;
+            return FailureMessages.IsFinal(problem) ? throw FailureMessages.ErrorOf(call, problem) : problem;
         }
     }
 
-    private async Task<bool> ReadV3Async(NetcdClientOptions options)
+    private async Task<bool> ReadV3Async(NetcdClientOptions options, NetcdException? v2Failure)
     {
         var (counter, range) = (new UsageCounter(_prefix, _depth), V3KeyRange.Prefix(ByteString.CopyFrom(_prefix)));
         try
         {
             var request = new RangeRequest { Key = range.Key, RangeEnd = range.End, CountOnly = true, Serializable = true };
             var now = await V3Probe.SendAsync(options, (client, stop) => client.Keys.RangeAsync(request, stop));
+            if (now is null && v2Failure is ClusterUnavailableException)
+            {
+                throw FailureMessages.ErrorOf(call, v2Failure);
+            }
+
             if (now is null)
             {
                 call.Console.Errors.WriteLine("Note: No endpoint serves v3.");

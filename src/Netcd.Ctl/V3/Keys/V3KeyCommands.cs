@@ -250,6 +250,9 @@ internal static class V3KeyCommands
 
         if (!call.IsEtcdctl && call.Global.Text("write-out") == "yaml")
         {
+            V3Exit.Require(
+                PastFlags.NameObjects(call) || (call.Arguments is [var key, ..] && key.StartsWith("/registry/", StringComparison.Ordinal)),
+                "get has YAML only for Kubernetes' objects. For those under another prefix, give --decode. For other keys, use export");
             PosixFlagParser.Parse(["--write-out=simple", "--decode", "--", .. call.Arguments], call.Flags);
         }
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Api;
 using Netcd.Api.Metrics;
 using Netcd.Configuration;
+using Netcd.Consoles;
 using Netcd.Discovery;
 using Netcd.Disk;
 using Netcd.Disk.Files;
@@ -177,7 +178,7 @@ internal sealed class NetcdProcess : IDisposable
             {
                 return await _signal.ArrivesBeforeAsync(starting)
                     ? EndBySignal()
-                    : await ServeAsync(await starting, ports);
+                    : await ServeAsync(await starting, ports, dialing, rejoining);
             }
             catch (ClusterFullException full) when (_settings.Discovery.FallsBackToProxy)
             {
@@ -347,7 +348,7 @@ internal sealed class NetcdProcess : IDisposable
             Heap = HeapMonitor.OfThisProcess(ownsProcess: true),
         };
 
-    private async Task<int> ServeAsync(MemberHost started, ListenPorts ports)
+    private async Task<int> ServeAsync(MemberHost started, ListenPorts ports, PeerTls peerTls, RejoinTls clientTls)
     {
         await using var host = started;
         var member = host.Member;
@@ -360,8 +361,8 @@ internal sealed class NetcdProcess : IDisposable
         });
         StartupLog.WriteNowServing(_settings, member.Id, _serverLogger);
         using var clients = ConsoleHandlers.Create(
-            _settings, ForAllowedHosts(host.ClientApi), ForAllowedHosts(host.ConsoleClientApi), member, _meters, _time,
-            () => member.Cluster.Members.Values.SelectMany(other => other.ClientUrls));
+            _settings, host.ClientApi, host.ConsoleClientApi, () => MemberProbes.Of(member, _meters, peerTls, clientTls), member, _meters,
+            _time, ForAllowedHosts);
         using var stop = new CancellationTokenSource();
         var serving = host.ServeAsync(CreateServer(ports), clients.Handlers, () => WriteReady(member), stop.Token);
         var reconciling = _statefulSet?.RunAsync(member, stop.Token) ?? Task.CompletedTask;
@@ -411,8 +412,8 @@ internal sealed class NetcdProcess : IDisposable
         var limits = PortLimits.ForOpenFiles(SystemProcess.Current.OpenFilesMax).ForProxy();
         var heap = HeapMonitor.OfThisProcess(ownsProcess: true);
         var host = new ProxyHost(new PortServer(ports, limits, _rejections, _guards, _loggers) { Heap = heap }, _signal);
-        var api = ForAllowedHosts(proxy.Clients);
-        using var clients = ConsoleHandlers.Create(settings, api, api, member: null, meters: null, _time, () => proxy.MemberUrls);
+        using var clients = ConsoleHandlers.Create(
+            settings, proxy.Clients, proxy.Clients, proxy.CreateProbes, member: null, meters: null, _time, ForAllowedHosts);
         await host.ServeAsync(proxy.Refresher, clients.Handlers, proxy.Metrics, WriteReady);
         return EndBySignal();
     }
@@ -492,7 +493,6 @@ internal sealed class NetcdProcess : IDisposable
         ServesV2 = _settings.ServesV2,
         IsV2Requested = _settings.IsV2Requested || _settings.IsDiscoveryService,
         IsDiscoveryService = _settings.IsDiscoveryService,
-        HasConsole = ConsoleHandlers.IsEnabled(_settings),
         WriteAudit = WriteAudit,
         SetLogLevel = level => _levels.SetAll(EtcdLevels.Of(level, eventId: default)),
     };

@@ -73,6 +73,80 @@ public sealed class ConfirmingTests(BrowserFixture browser)
     });
 
     [Fact]
+    public Task Keys_that_a_client_keeps_writing_are_deleted() => browser.VisitAsync(async session =>
+    {
+        await BeatAsync();
+        await DeleteAsync("keys/beat", "beat", "1 key will be deleted");
+        Assert.Null(await session.Cluster.ValueAsync("/beat"));
+        await DeleteAsync("v3/keys?key=beat", "beat", "1 key will be deleted");
+        Assert.Null(await session.V3.ValueAsync("beat"));
+        await DeleteAsync("v3/keys?prefix=app/", "app", "2 keys will be deleted");
+        Assert.Equal((null, null), (await session.V3.ValueAsync("app/beat"), await session.V3.ValueAsync("app/lock")));
+
+        async Task DeleteAsync(string view, string name, string consequence)
+        {
+            await session.OpenAsync(view);
+            await Expect(session.Main.Locator(".path h2")).ToContainTextAsync(name);
+            await session.ClickButtonAsync("Delete");
+            await session.ExpectTextAsync(consequence);
+            await BeatAsync();
+            await session.DestroyAsync(name);
+            await session.ExpectDialogClosedAsync();
+        }
+
+        async Task BeatAsync()
+        {
+            await session.Cluster.PutAsync("/beat", "now");
+            await session.V3.DeleteAsync("app/lock");
+            await Task.WhenAll(((string[])["beat", "app/beat", "app/lock"]).Select(key => session.V3.PutAsync(key, "now")));
+        }
+    });
+
+    [Fact]
+    public Task An_old_key_whose_lease_is_gone_is_exported_without_a_TTL() => browser.VisitAsync(async session =>
+    {
+        var lease = await session.V3.GrantAsync(ttl: 3600);
+        var revision = await session.V3.PutAsync("app/worker", "up", lease);
+        await session.V3.CallAsync("lease/revoke", new { ID = lease });
+        await session.OpenAsync($"v3/keys?prefix=app/&revision={revision}");
+        await session.ClickButtonAsync("Export");
+
+        var notice = session.ExpectTextAsync("The lease of 1 key is gone");
+        var file = await (await session.Page.RunAndWaitForDownloadAsync(() => session.ConfirmAsync("Export"))).PathAsync();
+
+        await notice;
+        Assert.Contains("\"worker\": \"up\"", await File.ReadAllTextAsync(file), StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public Task A_copy_goes_into_a_folder_and_says_that_it_ends_an_expiry() => browser.VisitAsync(async session =>
+    {
+        await session.V3.PutAsync("x", "new");
+        await session.V3.PutAsync("dir/x", "old", await session.V3.GrantAsync(ttl: 3600));
+        await session.OpenAsync("v3/keys?key=x");
+        await session.ClickButtonAsync("Copy");
+        await session.FillAsync("New path", "dir/");
+        await session.ConfirmAsync("Dry run");
+
+        await session.ExpectTextAsync("1 key that would expire becomes permanent.");
+        await Expect(session.Dialog.Locator(".plan bdi")).ToHaveTextAsync("dir/x");
+    });
+
+    [Fact]
+    public Task A_dialog_closes_with_the_page_that_it_belongs_to() => browser.VisitAsync(async session =>
+    {
+        await session.V3.PutAllAsync(["a", "b"]);
+        await session.OpenAsync("v3/keys?key=a");
+        await session.Row("b").ClickAsync();
+        await Expect(session.Main.Locator(".path h2")).ToHaveTextAsync("b");
+        await session.ClickButtonAsync("Delete");
+
+        await session.Page.GoBackAsync();
+
+        await session.ExpectDialogClosedAsync();
+    });
+
+    [Fact]
     public Task Changes_of_access_say_what_they_take_away() =>
         browser.VisitNewClusterAsync(new() { ViewportSize = new() { Width = 390, Height = 780 } }, memberCount: 1, async session =>
     {
@@ -91,6 +165,11 @@ public sealed class ConfirmingTests(BrowserFixture browser)
         await session.ConfirmAsync("Replace");
         await Expect(session.Main).ToContainTextAsync("Write: prefix /app/");
 
+        await session.ClickButtonAsync("New user");
+        await session.FillAsync("Name", "carol ");
+        await Expect(session.Dialog.Locator("[name=name]:invalid")).ToHaveCountAsync(1);
+        await session.ConfirmAsync("Cancel");
+
         await session.ClickButtonAsync("Delete: app");
         await session.ExpectTextAsync("1 user loses this role: alice");
         await session.ConfirmAsync("Cancel");
@@ -106,6 +185,12 @@ public sealed class ConfirmingTests(BrowserFixture browser)
         await session.Dialog.GetByRole(AriaRole.Checkbox, new() { Name = "root" }).UncheckAsync();
         await session.ConfirmAsync("Save");
         await session.ExpectTextAsync("the user root must exist and have the role root");
+        await session.ConfirmAsync("Cancel");
+
+        await session.ClickLinkAsync("Members");
+        await session.ClickButtonAsync("Remove n1");
+        await session.ExpectTextAsync("This is the last member");
+        await Expect(session.Dialog).Not.ToContainTextAsync("other");
     });
 
     private static async Task<string> ExportDeleteAndImportAsync(ConsoleSession session, string name, string confirmation)

@@ -47,6 +47,32 @@ public sealed class PresentationTests(BrowserFixture browser)
             });
 
     [Fact]
+    public Task A_narrow_phone_cuts_no_text_and_a_new_language_leaves_none_behind() =>
+        browser.VisitAsync(new BrowserNewContextOptions { ViewportSize = new() { Width = 320, Height = 640 } }, async session =>
+    {
+        const string Overflows = "all => all.filter(one => one.scrollWidth > one.clientWidth).length";
+        await session.V3.PutAsync("k", "old");
+        await session.OpenAsync("v3/keys?key=k");
+        await session.ClickButtonAsync("Edit");
+        await session.Editor.FillAsync("mine");
+        await session.V3.PutAsync("k", "\0");
+        await session.ClickButtonAsync("Save");
+        await Expect(session.Dialog.Locator("th")).ToHaveCountAsync(2);
+        Assert.Equal(0, await session.Page.Locator("dialog th, header nav").EvaluateAllAsync<int>(Overflows));
+        await session.ConfirmAsync("Keep theirs");
+
+        await session.ClickLinkAsync("Live");
+        await session.Page.SetViewportSizeAsync(1200, 760);
+        await session.ExpectTextAsync("binary, 1 B");
+        await session.Page.GetByRole(AriaRole.Button, new() { Name = "Settings" }).ClickAsync();
+        await session.Dialog.GetByLabel("Language").SelectOptionAsync("zh");
+        await session.ConfirmAsync("Save");
+
+        await Expect(session.Page.GetByRole(AriaRole.Button, new() { Name = "设置" })).ToBeFocusedAsync();
+        await Expect(session.Main.Locator(".preview").First).ToContainTextAsync("二进制");
+    });
+
+    [Fact]
     public Task Numbers_keep_their_digits_in_the_other_format() => browser.VisitAsync(async session =>
     {
         await session.V3.PutAsync("yaml", "version: 1.10\nmode: 0644");
@@ -68,11 +94,16 @@ public sealed class PresentationTests(BrowserFixture browser)
         await session.OpenAsync("keys/colour");
         await Expect(session.Page.GetByRole(AriaRole.Button, new() { Name = "Edit" })).ToBeVisibleAsync();
 
+        var other = await session.Page.Context.NewPageAsync();
+        await other.GotoAsync(session.Page.Url);
+        await Expect(other.GetByRole(AriaRole.Button, new() { Name = "Edit" })).ToBeVisibleAsync();
+
         await session.Page.GetByRole(AriaRole.Button, new() { Name = "Settings" }).ClickAsync();
         await session.Dialog.GetByLabel("Read-only mode").CheckAsync();
         await session.ConfirmAsync("Save");
 
         await session.ExpectTextAsync("red");
+        await Expect(other.GetByRole(AriaRole.Button, new() { Name = "Edit" })).ToHaveCountAsync(0);
         foreach (var name in (string[])["Edit", "Delete", "Rename", "New", "Import"])
         {
             await Expect(session.Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true })).ToHaveCountAsync(0);

@@ -28,6 +28,15 @@ internal sealed class EndpointRefresher(
     private ImmutableArray<string> _peerUrls = [.. peerUrls];
     private ImmutableArray<string> _written = [];
     private bool _isUnreachable;
+    private volatile RemoteCluster? _cluster;
+    private volatile bool _isWanted;
+
+    /// <summary>Returns the last list, and hurries the next refresh, so that a console soon sees a new member. Thread-safe.</summary>
+    public IEnumerable<RemoteMember> ReadMembers()
+    {
+        _isWanted = true;
+        return _cluster?.Members ?? [];
+    }
 
     /// <summary>Refreshes periodically until canceled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -42,11 +51,12 @@ internal sealed class EndpointRefresher(
     /// <summary>Queries the members in order until one responds. Changes nothing if none does.</summary>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
+        _isWanted = false;
         foreach (var url in _peerUrls)
         {
             if (await inquiry.GetMembersAsync(url, QueryTimeout, cancellationToken) is { Members.IsEmpty: false } cluster)
             {
-                _isUnreachable = false;
+                (_cluster, _isUnreachable) = (cluster, false);
                 endpoints.Replace(cluster.Members.SelectMany(member => member.ClientUrls));
                 SavePeerUrls([.. cluster.Members.SelectMany(member => member.PeerUrls).Order(StringComparer.Ordinal)], responder: url);
                 return;
@@ -70,7 +80,7 @@ internal sealed class EndpointRefresher(
             await Task.Delay(step, time, cancellationToken);
             remaining -= step;
         }
-        while (endpoints.Available().Count > 0 && remaining > TimeSpan.Zero);
+        while (endpoints.Available().Count > 0 && remaining > TimeSpan.Zero && !_isWanted);
     }
 
     private void SavePeerUrls(ImmutableArray<string> peerUrls, string responder)

@@ -76,7 +76,7 @@ internal static class ForwardedRequest
     }
 
     /// <summary>Returns the X-Forwarded-For value: the existing list with the client's address appended.</summary>
-    private static string BuildForwardedFor(HttpExchange exchange)
+    public static string BuildForwardedFor(HttpExchange exchange)
     {
         var existing = Encoding.Latin1.GetString(exchange.Header("X-Forwarded-For"u8));
         var client = exchange.RemoteEndPoint is IPEndPoint { Address: var address }

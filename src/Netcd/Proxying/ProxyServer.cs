@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Api;
 using Netcd.Api.Metrics;
 using Netcd.Configuration;
+using Netcd.Consoles;
 using Netcd.Disk.Files;
 using Netcd.Http;
 using Netcd.Transport;
@@ -15,7 +16,6 @@ internal sealed class ProxyServer : IDisposable
 {
     private readonly ClusterInquiry _inquiry;
     private readonly PeerHttp _members;
-    private readonly ProxyEndpoints _endpoints;
 
     /// <param name="settings">The settings of a server in proxy mode.</param>
     /// <param name="clientTls">The TLS settings for dialing the members' client ports.</param>
@@ -38,7 +38,7 @@ internal sealed class ProxyServer : IDisposable
         Clients = new ProxyApi(
             forwarder, endpoints, metrics, new Cors([.. settings.AllowedOrigins], settings.HostNames), settings.Proxy.IsReadOnly);
         Metrics = new ProxyMetricsApi(Clients);
-        _endpoints = endpoints;
+        CreateProbes = () => new MemberProbes(Refresher.ReadMembers, peerTls, clientTls);
     }
 
     public EndpointRefresher Refresher { get; }
@@ -49,8 +49,8 @@ internal sealed class ProxyServer : IDisposable
     /// <summary>The handler for the metrics ports.</summary>
     public IHttpHandler Metrics { get; }
 
-    /// <summary>The client URLs of the available members.</summary>
-    public IEnumerable<string> MemberUrls => _endpoints.Available().Select(endpoint => endpoint.OriginalString);
+    /// <summary>Creates what a console needs to reach each member.</summary>
+    public Func<MemberProbes> CreateProbes { get; }
 
     public void Dispose()
     {

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
-using Netcd.Api.Members;
 using Netcd.Http;
 
 namespace Netcd.Api;
@@ -34,12 +33,6 @@ public sealed record ApiOptions
 
     /// <summary>Whether <c>/v2/</c> and <c>/new</c> are served (<c>--enable-v2</c>). Default true.</summary>
     public bool ServesV2 { get; init; } = true;
-
-    /// <summary>Whether the member has a console, for which it serves <see cref="Summary"/>.</summary>
-    public bool HasConsole { get; init; }
-
-    /// <summary>Reports the members to the console; null for none.</summary>
-    public SummaryEndpoint? Summary { get; init; }
 
     /// <summary>Whether the operator asked for the v2 API. If not, v3 authentication makes it need a login too.</summary>
     public bool IsV2Requested { get; init; }

@@ -86,9 +86,6 @@ public sealed class ClientApi : IHttpHandler
             ("/config/local/log"u8.ToArray(), new LocalLogEndpoint(guard, options.SetLogLevel, logger).HandleAsync),
             (ScrubEndpoint.Path.ToArray(), new ScrubEndpoint(member, guard).HandleAsync),
             (V2AuthEndpoint.EnablePath.ToArray(), _auth.HandleEnableAsync),
-            .. options is { HasConsole: true, Summary: { } summary }
-                ? [(SummaryEndpoint.Path.ToArray(), summary.HandleAsync)]
-                : Array.Empty<(byte[], Func<HttpExchange, ValueTask>)>(),
             .. options is { IsDiscoveryService: true, ServesV2: true }
                 ? [("/new"u8.ToArray(), new DiscoveryTokenEndpoint(member).HandleAsync)]
                 : Array.Empty<(byte[], Func<HttpExchange, ValueTask>)>(),

@@ -34,7 +34,7 @@ public sealed class Cors
     public void AddHeaders(HttpExchange exchange)
     {
         ArgumentNullException.ThrowIfNull(exchange);
-        if (_allowsAll || (IsStatusPage(exchange) && !exchange.Origin.IsEmpty))
+        if (_allowsAll)
         {
             AddHeaders(exchange, "*"u8);
         }
@@ -48,7 +48,7 @@ public sealed class Cors
     public bool TryReject(HttpExchange exchange)
     {
         ArgumentNullException.ThrowIfNull(exchange);
-        if (_allowsAll || FindForeignOrigin(exchange) is not { } origin || IsStatusPage(exchange) || IsHealthPage(exchange))
+        if (_allowsAll || FindForeignOrigin(exchange) is not { } origin || IsHealthPage(exchange))
         {
             return false;
         }
@@ -64,11 +64,6 @@ public sealed class Cors
     /// <summary>These pages show no key, and are asked for under any name. A foreign page gets no CORS header for them.</summary>
     private static bool IsHealthPage(HttpExchange exchange) => exchange.Method is RequestMethod.Get or RequestMethod.Head
         && MetricsApi.HasPath(exchange.Path) && !exchange.Path.SequenceEqual("/metrics"u8);
-
-    /// <summary>The console of another member reads these pages, which show no key. A list of origins closes them too.</summary>
-    private bool IsStatusPage(HttpExchange exchange) => _origins.Length == 0 && exchange.Method == RequestMethod.Get
-        && (exchange.Path.SequenceEqual("/version"u8) || exchange.Path.SequenceEqual("/metrics"u8)
-            || exchange.Path.SequenceEqual("/v2/stats/self"u8));
 
     private string? FindForeignOrigin(HttpExchange exchange)
     {

@@ -75,7 +75,7 @@ public sealed class PeerApi : IHttpHandler
         }
         else if (Summary is not null && exchange.Path.SequenceEqual(SummaryEndpoint.Path))
         {
-            Summary.HandlePeer(exchange);
+            Summary.Handle(exchange);
         }
         else if (exchange.Path.SequenceEqual(PiecesEndpoint.Path))
         {

@@ -15,8 +15,7 @@ namespace Netcd.Console;
 /// </summary>
 /// <param name="api">The handler of the API.</param>
 /// <param name="history">The server's metrics history; null if its metrics do not describe a member.</param>
-/// <param name="memberUrls">Returns the current client URLs of the members, which the page polls for their status.</param>
-public sealed class ConsoleApi(IHttpHandler api, MetricsHistory? history, Func<IEnumerable<string>> memberUrls) : IHttpHandler
+public sealed class ConsoleApi(IHttpHandler api, MetricsHistory? history) : IHttpHandler
 {
     private const string StartPage = "index.html";
 
@@ -84,9 +83,9 @@ public sealed class ConsoleApi(IHttpHandler api, MetricsHistory? history, Func<I
     private static long ParseNumber(ReadOnlySpan<byte> query, ReadOnlySpan<byte> name) =>
         query.StartsWith(name) && long.TryParse(query[name.Length..], CultureInfo.InvariantCulture, out var number) ? number : 0;
 
-    private void Send(HttpExchange exchange, StaticAsset file)
+    private static void Send(HttpExchange exchange, StaticAsset file)
     {
-        SecurityHeaders.AddTo(exchange, memberUrls());
+        SecurityHeaders.AddTo(exchange);
         exchange.AddHeader("Cache-Control"u8, "no-cache"u8); // Cache but revalidate, so that a new version never runs with old files.
         exchange.AddHeader("Etag"u8, file.ETag);
         exchange.AddHeader("Vary"u8, "Accept-Encoding"u8);

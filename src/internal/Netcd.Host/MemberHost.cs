@@ -45,9 +45,8 @@ public sealed class MemberHost : IAsyncDisposable
                 FindV3TokenUser = _v3Api.FindTokenUser,
                 ScrubRoles = options.V3?.RolesOf(V3Options.ScrubCall) ?? [],
             };
-        var summary = new SummaryEndpoint(member, meters, inquiry.GetPageAsync);
-        _clientApi = new ClientApi(member, meters, api with { Summary = summary }, apiLogger);
-        _peerApi = new PeerApi(member, raft) { Summary = summary };
+        _clientApi = new ClientApi(member, meters, api, apiLogger);
+        _peerApi = new PeerApi(member, raft) { Summary = new SummaryEndpoint(member, meters) };
     }
 
     public Member Member { get; }

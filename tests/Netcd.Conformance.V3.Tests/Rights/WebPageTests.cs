@@ -90,15 +90,15 @@ public sealed class WebPageTests : IDisposable
     }
 
     [Fact]
-    public async Task The_console_of_another_member_reads_the_status()
+    public async Task A_foreign_page_cannot_read_the_status()
     {
         using var server = await StartAsync();
         foreach (var path in (string[])["/version", "/metrics", "/v2/stats/self"])
         {
             var response = await server.SendAsync(RawRequest.Get(path).WithHeader("Origin", "http://10.0.0.2:2378"));
 
-            Assert.Equal(200, response.Status);
-            Assert.Equal("*", Assert.Single(response.Head.Headers, static one => one.Name == "Access-Control-Allow-Origin").Value);
+            Assert.Equal(403, response.Status);
+            Assert.Null(response.Header("Access-Control-Allow-Origin"));
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Microsoft.Playwright;
 using Netcd.TestKit.RawHttp;
 using static Microsoft.Playwright.Assertions;
@@ -85,6 +86,30 @@ internal sealed class ConsoleSession(ConsoleCluster cluster, IPage page)
 
     /// <summary>Writes a key with extra options or a binary value.</summary>
     public Task SendFormAsync(string target, string form) => SendAsync(target, RawRequest.WithForm("PUT", target, form));
+
+    /// <summary>Lets each member report these figures to the page.</summary>
+    public async Task FakeProbesAsync(Action<JsonNode> fill)
+    {
+        var members = (await Cluster.Members[0].TryReadAsync("/netcd/members"))!["members"]!.AsArray();
+        await Page.RouteAsync("**/netcd/probes", route =>
+        {
+            var reports = members.Select(static member => new JsonObject { ["id"] = $"{member!["id"]}" }).ToList();
+            reports.ForEach(fill);
+            return route.FulfillAsync(new() { Json = reports });
+        });
+    }
+
+    /// <summary>Holds the requests for a URL back until the result is completed.</summary>
+    public async Task<TaskCompletionSource> StallAsync(string url)
+    {
+        var release = new TaskCompletionSource();
+        await Page.RouteAsync(url, async route =>
+        {
+            await release.Task;
+            await route.ContinueAsync();
+        });
+        return release;
+    }
 
     public Task ExpectDialogClosedAsync() => Expect(Dialog).ToHaveCountAsync(0);
 

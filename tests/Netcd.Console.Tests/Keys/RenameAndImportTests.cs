@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Playwright;
 using Netcd.Console.Tests.Browsing;
+using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 using static Microsoft.Playwright.Assertions;
 
@@ -29,6 +30,51 @@ public sealed class RenameAndImportTests(BrowserFixture browser)
         Assert.Contains("\"ttl\":3", (await session.Cluster.SendAsync(RawRequest.Get("/v2/keys/shop/db"))).Body);
         Assert.Equal(404, (await session.Cluster.SendAsync(RawRequest.Get("/v2/keys/app"))).Status);
         await Expect(session.Row("shop")).ToBeVisibleAsync();
+    });
+
+    [Fact]
+    public Task A_rename_keeps_the_expiry_however_long_its_dry_run_was_shown() =>
+        browser.VisitAsync(new BrowserNewContextOptions(), async session =>
+    {
+        await session.SendFormAsync("/v2/keys/app/lock", "value=x&ttl=3600");
+        await session.OpenAsync("keys/app");
+        await session.ClickButtonAsync("Rename");
+        await session.FillAsync("New path", "/shop");
+        await session.ConfirmAsync("Dry run");
+        await session.ExpectTextAsync("Nothing is written yet");
+
+        // The page corrects its clock by each response, so the clock jumps just before the write.
+        await session.Page.EvaluateAsync("""
+            () => document.querySelector('dialog form').addEventListener('submit', () => {
+              const now = Date.now;
+              Date.now = () => now() + 1000_000;
+            }, true)
+            """);
+        await session.ConfirmAsync("Rename 1 key");
+
+        await session.ExpectDialogClosedAsync();
+        Assert.InRange((int)(await session.Cluster.Running[0].TryReadAsync("/v2/keys/shop/lock"))!["node"]!["ttl"]!, 2000, 2603);
+    });
+
+    [Fact]
+    public Task A_file_that_was_corrected_is_read_again() => browser.VisitAsync(async session =>
+    {
+        using var directory = new TemporaryDirectory();
+        var file = directory.Child("keys.json");
+        await File.WriteAllTextAsync(file, "[]");
+        File.SetLastWriteTimeUtc(file, DateTime.UtcNow.AddHours(-1));
+        await session.OpenAsync("keys/");
+        await session.ClickButtonAsync("Import");
+        await session.Dialog.GetByLabel("File").SetInputFilesAsync(file);
+        await session.ConfirmAsync("Dry run");
+        await session.ExpectTextAsync("The file holds no object");
+
+        await File.WriteAllTextAsync(file, """{"a": "1"}""");
+        await session.ConfirmAsync("Dry run");
+        await session.ExpectTextAsync("The file has changed since you chose it.");
+        await session.Dialog.GetByLabel("File").SetInputFilesAsync(file);
+        await session.ConfirmAsync("Dry run");
+        await session.ExpectTextAsync("Nothing is written yet: 1 new");
     });
 
     [Fact]

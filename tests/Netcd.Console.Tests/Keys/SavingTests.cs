@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.Playwright;
 using Netcd.Console.Tests.Browsing;
+using Netcd.TestKit.Clusters;
 using static Microsoft.Playwright.Assertions;
 
 namespace Netcd.Console.Tests.Keys;
@@ -92,6 +93,80 @@ public sealed class SavingTests(BrowserFixture browser)
 
         await session.ExpectDialogClosedAsync();
         Assert.Equal("A\nb", await session.V3.ValueAsync("k"));
+    });
+
+    [Fact]
+    public Task A_long_value_merges_by_its_lines_and_may_have_one_like_a_conflict_marker() => browser.VisitAsync(async session =>
+    {
+        var questions = 0;
+        session.Page.Dialog += async (_, dialog) =>
+        {
+            questions++;
+            await dialog.DismissAsync();
+        };
+        var middle = string.Join('\n', Enumerable.Range(0, 2500).Select(static number => number == 9 ? "=======" : $"line {number}"));
+        await session.V3.PutAsync("k", $"{middle}\nold");
+        await session.OpenAsync("v3/keys?key=k");
+        await session.ClickButtonAsync("Edit");
+        await session.Editor.EvaluateAsync("(field, text) => field.value = text", $"first\n{middle}\nmine"); // Typing it takes minutes.
+        await session.V3.PutAsync("k", $"{middle}\ntheirs");
+        await session.ClickButtonAsync("Save");
+
+        await Expect(session.Dialog.Locator(".differs")).ToHaveTextAsync(["first", "theirsmine"]);
+        await Expect(session.Dialog.GetByLabel("What will be saved"))
+            .ToHaveValueAsync($"first\n{middle}\n<<<<<<<<\nmine\n========\ntheirs\n>>>>>>>>");
+        await session.ConfirmAsync("Save this text");
+        await session.ExpectTextAsync("still has conflict markers");
+        await session.FillAsync("What will be saved", "=======\nboth");
+        await session.ConfirmAsync("Keep theirs");
+        await session.ConfirmAsync("Save this text");
+
+        await session.ExpectDialogClosedAsync();
+        Assert.Equal((1, "=======\nboth"), (questions, await session.V3.ValueAsync("k")));
+    });
+
+    [Fact]
+    public Task A_new_TTL_keeps_the_value_of_the_other_client_and_a_deleted_key_has_no_expiry() => browser.VisitAsync(async session =>
+    {
+        await session.SendFormAsync("/v2/keys/k", "value=old&ttl=9000");
+        await EditAsync(session, "keys/k", "old");
+        await session.Main.GetByLabel("TTL in seconds").FillAsync("3000");
+        await session.Cluster.PutAsync("/k", "a\r\nb\n");
+        await session.ClickButtonAsync("Save");
+        await session.ExpectTextAsync("On the server it expires never.");
+        await session.SendAsync("DELETE", "/v2/keys/k");
+
+        await session.ConfirmAsync("Save this text");
+        await session.ExpectTextAsync("Saving creates it again.");
+        await Expect(session.Dialog).Not.ToContainTextAsync("expires never");
+        await session.ConfirmAsync("Save this text");
+
+        await session.ExpectDialogClosedAsync();
+        Assert.Equal("a\r\nb\n", await session.Cluster.ValueAsync("/k"));
+    });
+
+    [Fact]
+    public Task A_user_whose_password_has_changed_logs_in_again_and_keeps_her_text() =>
+        browser.VisitNewClusterAsync(new BrowserNewContextOptions(), memberCount: 1, async session =>
+    {
+        await session.V3.PutAsync("app/k", "old");
+        await session.Cluster.Members[0].EnableAuthAsync();
+        var root = await session.V3.LogInAsync("root", "root");
+        await session.OpenAsync("v3/keys?key=app/k");
+        await session.LogInAsync("app", "app");
+        await session.ClickButtonAsync("Edit");
+        await session.Editor.FillAsync("typed");
+        await root.CallAsync("auth/user/changepw", new { name = "app", password = "new" });
+
+        await session.ClickButtonAsync("Save");
+        await session.ClickButtonAsync("Log in");
+        await session.FillAsync("Name", "app");
+        await session.FillAsync("Password", "new");
+        await session.ConfirmAsync("Log in");
+        await session.ExpectDialogClosedAsync();
+        await session.ClickButtonAsync("Save");
+
+        await Expect(session.ValuePanel).ToHaveTextAsync("typed");
     });
 
     [Fact]

@@ -21,7 +21,11 @@ public sealed class LiveChangesTests(BrowserFixture browser)
         await Expect(rows).ToHaveCountAsync(2);
 
         await session.SendAsync("DELETE", "/v2/keys/jobs/1");
-        await session.Page.GetByRole(AriaRole.Searchbox).FillAsync("deleted"); // Filter by the displayed label, not the API's action name.
+        await session.Page.GetByRole(AriaRole.Searchbox).FillAsync("deleted");
+        await Expect(rows).ToHaveCountAsync(1);
+        await session.Page.GetByRole(AriaRole.Searchbox).FillAsync("put");
+        await Expect(rows).ToHaveCountAsync(2);
+        await session.Page.GetByRole(AriaRole.Searchbox).FillAsync("delete");
         await Expect(rows).ToHaveCountAsync(1);
         await session.Page.GetByRole(AriaRole.Searchbox).FillAsync("/app");
         await Expect(rows).ToContainTextAsync(["/app/colour"]);

@@ -31,11 +31,7 @@ public sealed class DamageTests(BrowserFixture browser)
     [Fact]
     public Task A_failing_disk_is_not_called_full() => browser.VisitAsync(new BrowserNewContextOptions(), async session =>
     {
-        await session.Page.RouteAsync("**/metrics", route => route.FulfillAsync(new()
-        {
-            Body = "netcd_server_refuses_writes 1\nnetcd_server_disk_failed 1\nnetcd_data_size_in_bytes 1\nnetcd_data_free_in_bytes 9\n",
-            Headers = new Dictionary<string, string> { ["Access-Control-Allow-Origin"] = "*" },
-        }));
+        await session.FakeProbesAsync(static report => (report["usedBytes"], report["hasDiskFailed"]) = (1, true));
 
         await session.OpenAsync("members/");
 

@@ -64,21 +64,17 @@ public sealed class QuorumTests(BrowserFixture browser)
             await session.ConfirmAsync("Make leader");
             await session.ExpectDialogClosedAsync();
             Assert.Equal(successor, await session.Cluster.LeaderAsync());
+            await Expect(session.Page.Locator("main:focus-within")).ToHaveCountAsync(1);
         }
     });
 
     [Fact]
     public Task A_slow_member_is_reported() => browser.VisitAsync(new BrowserNewContextOptions(), async session =>
     {
-        var release = new TaskCompletionSource();
         await session.Page.Clock.InstallAsync();
         await session.OpenAsync("keys/");
         await session.ExpectTextAsync("leader");
-        await session.Page.RouteAsync("**/v2/members", async route =>
-        {
-            await release.Task;
-            await route.ContinueAsync();
-        });
+        var release = await session.StallAsync("**/v2/members");
 
         // The page polls every three seconds.
         await session.Page.RunAndWaitForRequestAsync(() => session.Page.Clock.RunForAsync(3000), "**/v2/members");
@@ -106,6 +102,9 @@ public sealed class QuorumTests(BrowserFixture browser)
         await session.ClickButtonAsync("Add a member");
         await session.ExpectTextAsync("Then 4 members vote, the quorum is 3, and 1 may fail.");
         var peerUrl = $"http://127.0.0.1:{FreePorts.Take()}";
+        await session.FillAsync("Peer URLs", peerUrl["http://".Length..]);
+        await session.ConfirmAsync("Add");
+        await session.ExpectTextAsync("Write each URL with its scheme and port");
         await session.FillAsync("Peer URLs", peerUrl);
         await session.ConfirmAsync("Add");
         await Expect(session.Dialog.Last).ToContainTextAsync($"--initial-advertise-peer-urls {peerUrl}");

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Netcd.TestKit.Processes;
 using Netcd.TestKit.RawHttp;
 
@@ -21,12 +22,12 @@ public sealed class PageTests(ConsoleServer server) : IClassFixture<ConsoleServe
     }
 
     [Fact]
-    public async Task The_content_security_policy_allows_connections_only_to_members()
+    public async Task The_content_security_policy_allows_connections_only_to_its_own_server()
     {
         var policy = (await SendAsync("GET", "/console/")).Header("Content-Security-Policy");
 
         Assert.Contains("default-src 'none'; script-src 'self'; style-src 'self';", policy);
-        Assert.Contains($"connect-src 'self' {server.Process.Options.ClientUrl};", policy);
+        Assert.Contains("connect-src 'self';", policy);
         Assert.Contains("require-trusted-types-for 'script'", policy);
     }
 
@@ -52,6 +53,25 @@ public sealed class PageTests(ConsoleServer server) : IClassFixture<ConsoleServe
     [InlineData("Host", "store.example:80", 200)]
     public async Task The_console_port_rejects_cross_site_requests(string header, string value, int status) =>
         Assert.Equal(status, (await SendAsync("GET", "/v2/keys/", (header, value))).Status);
+
+    [Theory]
+    [InlineData("GET", "/netcd/probes", "Origin", "http://127.0.0.1:2379", 200)]
+    [InlineData("GET", "/netcd/probes", "Origin", "http://other.example", 403)]
+    [InlineData("GET", "/netcd/probes", "Host", "other.example", 421)]
+    [InlineData("POST", "/v3/maintenance/defragment?member=1", "Origin", "http://other.example", 403)]
+    [InlineData("POST", "/v3/maintenance/defragment?member=1", "Host", "other.example", 421)]
+    public async Task What_reaches_other_members_has_the_guards_of_the_client_port(
+        string method, string target, string header, string value, int status) =>
+        Assert.Equal(status, (await server.Process.SendAsync(RawRequest.Create(method, target, [(header, value)], body: null))).Status);
+
+    [Fact]
+    public async Task A_call_is_passed_on_to_the_ID_of_a_member_and_never_to_a_URL()
+    {
+        var id = $"{JsonNode.Parse((await SendAsync("GET", "/netcd/probes")).Body)![0]!["id"]}";
+
+        Assert.Equal(200, (await SendAsync("POST", $"/v3/maintenance/defragment?member={id}")).Status);
+        Assert.Equal(502, (await SendAsync("POST", $"/v3/maintenance/defragment?member={server.Process.Options.ClientUrl}")).Status);
+    }
 
     [Fact]
     public async Task Cross_site_navigation_to_the_page_is_allowed() => Assert.Equal(

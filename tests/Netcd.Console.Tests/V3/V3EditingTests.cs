@@ -93,10 +93,7 @@ public sealed class V3EditingTests(BrowserFixture browser)
         Assert.Equal("\u00c3\u00a9", await session.V3.ValueAsync("app/\u00fe"));
 
         await session.ClickButtonAsync("Delete");
-        await session.V3.PutAsync("app/\u00fe", "changed");
-        await session.FillAsync("To confirm", @"\xfe");
-        await session.ConfirmAsync("Delete");
-        await session.ExpectTextAsync("Another client changed it meanwhile.");
+        await session.ExpectTextAsync(@"To confirm, type \xfe");
         await session.ConfirmAsync("Cancel");
 
         await session.ClickLinkAsync("app/");

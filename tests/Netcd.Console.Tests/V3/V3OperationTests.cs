@@ -68,7 +68,9 @@ public sealed class V3OperationTests(BrowserFixture browser)
         await session.ClickButtonAsync("Disarm");
         await session.ConfirmAsync("Disarm");
         await session.ExpectDialogClosedAsync();
-        await session.V3.PutAsync("/works", "again");
+        await Expect(session.Main.Locator("[data-key=Alarms] dd")).ToHaveTextAsync("none");
+        await session.V3.PutAsync("/works", new string('x', 99_994));
+        await ExpectUsageAsync("/works", "1", "100 kB", "0", "0 B");
         await session.ClickLinkAsync("/big/");
         await ExpectUsageAsync("/big/a", "1", "100 kB", "1", "100 kB");
 

@@ -1,4 +1,5 @@
 using Netcd.Ctl.Tools.Diagnosis;
+using Netcd.SharedSource.Probes;
 
 namespace Netcd.Ctl.Tests.Diagnosis;
 

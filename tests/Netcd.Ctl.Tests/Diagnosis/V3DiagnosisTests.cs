@@ -4,6 +4,7 @@ using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Diagnosis;
 using Netcd.Ctl.Tools.Recovery;
+using Netcd.SharedSource.Probes;
 using Netcd.TestKit.Clusters;
 using Netcd.TestKit.Processes;
 using static Netcd.Ctl.Tests.BothApisFixture;

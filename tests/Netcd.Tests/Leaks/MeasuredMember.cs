@@ -104,7 +104,7 @@ internal sealed class MeasuredMember : IAsyncDisposable
                 InitialCluster = [new InitialMember("default", [$"http://127.0.0.1:{PeerPort}"])],
                 ServesV3 = true,
             },
-            Api = new ApiOptions { SetLogLevel = static _ => { }, HasConsole = true },
+            Api = new ApiOptions { SetLogLevel = static _ => { } },
             V3 = new V3Options { BcryptCost = 4 },
         };
         var loggers = NullLoggerFactory.Instance;
@@ -114,7 +114,7 @@ internal sealed class MeasuredMember : IAsyncDisposable
         var dependencies = new HostDependencies { Time = _time };
         _host = await MemberHost.StartAsync(options, dependencies, ports, _meters, loggers, CancellationToken.None);
         var ready = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var console = new ConsoleApi(_host.ConsoleClientApi, history: null, static () => []);
+        var console = new ConsoleApi(_host.ConsoleClientApi, history: null);
         _serving = _host.ServeAsync(ports, new ClientHandlers(console), ready.SetResult, _stop.Token);
         await ready.Task.WaitAsync(Poll.Deadline);
         Methods = new V3Handlers(Member, options.V3, writeAudit: null, static (_, _, _) => { }).Methods.All;

@@ -1,4 +1,5 @@
 using Netcd.Ctl.Tools.Findings;
+using Netcd.SharedSource.Probes;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

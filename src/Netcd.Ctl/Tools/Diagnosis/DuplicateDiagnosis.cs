@@ -1,5 +1,6 @@
 using Netcd.Client.Members;
 using Netcd.Ctl.Tools.Findings;
+using Netcd.SharedSource.Probes;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

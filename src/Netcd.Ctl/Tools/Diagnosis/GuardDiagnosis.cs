@@ -1,5 +1,6 @@
 using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Findings;
+using Netcd.SharedSource.Probes;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

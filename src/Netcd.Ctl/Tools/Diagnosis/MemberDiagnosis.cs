@@ -1,6 +1,7 @@
 using Netcd.Client.Members;
 using Netcd.Ctl.Tools.Findings;
 using Netcd.Server.Repair;
+using Netcd.SharedSource.Probes;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

@@ -1,8 +1,10 @@
 using Netcd.Client;
 using Netcd.Client.Members;
 using Netcd.Client.Statistics;
+using Netcd.Client.V3.Messages;
 using Netcd.Ctl.Connections;
 using Netcd.Ctl.Output;
+using Netcd.SharedSource.Probes;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 
@@ -30,7 +32,7 @@ internal static class MemberProbe
 
             // The v3 checks report the alarms.
             var version = new VersionAnswer(port.Status?.Version ?? "unknown", Cluster: "");
-            var metrics = MemberHealthMetrics.Of(port.Status);
+            var metrics = MetricsOf(port.Status);
             return new(url, version, port.IsHealthy, HasSpaceAlarm: false, ClockSkew: null, metrics)
             {
                 MemberId = metrics.MemberId,
@@ -38,6 +40,9 @@ internal static class MemberProbe
             };
         }
     }
+
+    public static MemberHealthMetrics MetricsOf(StatusResponse? status) =>
+        status is null ? new() : MemberHealthMetrics.Of(status.Header.MemberId, status.Leader, status.IsLearner, status.DbSize);
 
     private static async Task<MemberProbeResult> ProbeHttpAsync(NetcdClientOptions options, Uri url)
     {

@@ -1,4 +1,5 @@
 using Netcd.Client.Statistics;
+using Netcd.SharedSource.Probes;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

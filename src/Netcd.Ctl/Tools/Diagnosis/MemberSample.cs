@@ -4,6 +4,7 @@ using Netcd.Client;
 using Netcd.Client.Members;
 using Netcd.Client.Statistics;
 using Netcd.Ctl.Connections;
+using Netcd.SharedSource.Probes;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 
@@ -61,7 +62,7 @@ internal sealed record MemberSample(
                 throw;
             }
 
-            var metrics = MemberHealthMetrics.Of(port.Status);
+            var metrics = MemberProbe.MetricsOf(port.Status);
             return new(MonotonicNow, LeaderOf(member, metrics), Writes: null, Reads: null, Watchers: null, clock.Elapsed, metrics);
         }
     }

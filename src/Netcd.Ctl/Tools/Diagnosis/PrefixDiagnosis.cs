@@ -2,6 +2,7 @@ using System.Net;
 using Netcd.Client;
 using Netcd.Client.Statistics;
 using Netcd.Ctl.Tools.Findings;
+using Netcd.SharedSource.Probes;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

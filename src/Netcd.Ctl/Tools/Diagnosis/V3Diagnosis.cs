@@ -7,6 +7,7 @@ using Netcd.Ctl.Output;
 using Netcd.Ctl.Tools.Findings;
 using Netcd.Ctl.V2.Users;
 using Netcd.Raft;
+using Netcd.SharedSource.Probes;
 
 namespace Netcd.Ctl.Tools.Diagnosis;
 

@@ -6,6 +6,7 @@ using Netcd.Ctl.Connections;
 using Netcd.Ctl.Tools.Diagnosis;
 using Netcd.Ctl.Tools.Findings;
 using Netcd.Server.Compatibility.Checking;
+using Netcd.SharedSource.Probes;
 
 namespace Netcd.Ctl.Tools.Trial;
 

@@ -3,8 +3,8 @@ using Netcd.Client;
 using Netcd.Client.Statistics;
 using Netcd.Ctl.CommandLine;
 using Netcd.Ctl.Output;
-using Netcd.Ctl.Tools.Diagnosis;
 using Netcd.Ctl.Tools.Undo.Keys;
+using Netcd.SharedSource.Probes;
 using Netcd.Store.V2.Tree;
 
 namespace Netcd.Ctl.Tools.Undo;

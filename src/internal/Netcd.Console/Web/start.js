@@ -1,6 +1,6 @@
 // The page: what stands around the views, and what they share.
 import { encodeUtf8 } from './api/bytes.js';
-import { allowWriting, logOut, NoAnswer, request, user } from './api/client.js';
+import { allowWriting, logIn, logOut, NoAnswer, request, user } from './api/client.js';
 import { findDefaultApi } from './api/default-api.js';
 import { Feed } from './api/feed.js';
 import { readIfThere } from './api/keys.js';
@@ -13,9 +13,9 @@ import { ChangeLog } from './live/change-log.js';
 import { changesView } from './live/changes-view.js';
 import { membersView } from './members/members-view.js';
 import { Banners } from './page/banners.js';
-import { askForLogin } from './page/login-dialog.js';
+import { showLogin } from './page/login-dialog.js';
 import { Status } from './page/status.js';
-import { ask, field, mayDiscard, staysOpen, tell } from './parts/dialog.js';
+import { ask, askForLogin, field, mayDiscard, staysOpen, tell } from './parts/dialog.js';
 import { fill, h, named } from './parts/element.js';
 import { prefer, preference } from './parts/preferences.js';
 import { update } from './parts/update.js';
@@ -25,7 +25,7 @@ import { V3Session } from './v3/session.js';
 import { v3Views } from './v3/views.js';
 
 const liveView = () => changesView(
-  page, page.changes,
+  page.changes,
   async () => page.feedState instanceof Error
     && Promise.reject(page.feedState.isLogin ? new Error(t('feedRefused', { path: page.watched })) : page.feedState),
   ({ key }) => v2Store.show({ key }));
@@ -47,7 +47,6 @@ const page = {
   go: (place) => {
     location.hash = `#/${place.split('/').map(encodeURIComponent).join('/')}`;
   },
-  askForLogin: () => mayLeave() && askForLogin(api, startAnew),
   drawSoon,
   restart: startAnew,
   v3: new V3Session(drawSoon, onrestore),
@@ -71,7 +70,8 @@ const banners = new Banners(page.status, main);
 const takeOver = {
   onevent: (event) => {
     const { key, value = '', modifiedIndex: revision } = event.node;
-    page.changes.add({ revision, key: encodeUtf8(key), action: event.action, text: [...value.slice(0, changeTextMax)].join('') });
+    const start = [...value.slice(0, changeTextMax)].join('');
+    page.changes.add({ revision, key: encodeUtf8(key), action: event.action, text: () => start });
     page.tree.apply(event);
     view?.onevent?.(event);
     drawSoon();
@@ -113,6 +113,8 @@ page.tree = new Tree({
 
 document.body.append(header, banners.element, main, h('div', { id: 'notices', role: 'status' }));
 window.addEventListener('hashchange', show);
+window.addEventListener('login', () => showLogin(api, enter));
+window.addEventListener('storage', () => setReadOnly(preference('readOnly') === 'yes')); // Another tab may have changed it.
 window.addEventListener('beforeunload', (event) => {
   if (view?.isUnsaved?.() || document.querySelector('dialog .typed')) {
     event.preventDefault(); // The browser asks.
@@ -130,9 +132,12 @@ page.status.start();
 
 /** Shows what the address says: the view, and in it a key. */
 function show() {
-  if (location.hash !== shownPlace && !mayLeave()) {
-    history.replaceState(null, '', shownPlace);
-    return;
+  if (location.hash !== shownPlace && shownPlace.length > 2) {
+    if (!mayLeave()) {
+      history.replaceState(null, '', shownPlace);
+      return;
+    }
+    openDialogs().forEach((dialog) => dialog.close());
   }
   shownPlace = location.hash;
   if (location.hash.length <= 2) {
@@ -163,8 +168,12 @@ function show() {
   }
 }
 
-function mayLeave() {
-  return mayDiscard(view?.isUnsaved?.());
+function openDialogs() {
+  return [...document.querySelectorAll('dialog[open]')];
+}
+
+function mayLeave(dialogs = openDialogs()) {
+  return mayDiscard(view?.isUnsaved?.() || dialogs.some((dialog) => dialog.querySelector('.typed')));
 }
 
 function addressOf(apiName, viewName) {
@@ -220,6 +229,11 @@ function onrestore() {
     page.changes.note('restoredNotice');
     page.v3.log.note('restoredNotice');
   }
+  readAgain();
+}
+
+/** Keeps the view, and what is typed in it. */
+function readAgain() {
   page.v3.restart();
   stopFeeds();
   if (hasBegunV2) {
@@ -285,9 +299,10 @@ function drawStatus() {
 function stateLink() {
   const { cluster, problem, isStale } = page.status;
   const leader = !isStale && cluster?.members.find(({ isLeader }) => isLeader);
-  const grade = !cluster && !isStale ? '' : !leader ? 'bad' : cluster.mayLose === 0 && cluster.voters > 1 ? 'warn' : 'good';
+  const state = problem instanceof NoAnswer ? 'noAnswer' : !cluster && !isStale ? 'loading' : !isStale && cluster.leader === '' ? 'noLeader' : 'unknown';
+  const grade = leader ? (cluster.mayLose === 0 && cluster.voters > 1 ? 'warn' : 'good') : state.startsWith('no') && 'bad';
   return h('a', { class: ['state', grade], href: addressOf(api, 'members') },
-    leader ? [t('leads'), ' ', named(leader.name)] : t(problem instanceof NoAnswer ? 'noAnswer' : isStale ? 'unknown' : cluster ? 'noLeader' : 'loading'));
+    leader ? [t('leads'), ' ', named(leader.name)] : t(state));
 }
 
 function drawHeader() {
@@ -301,9 +316,27 @@ function drawHeader() {
     h('div', { class: 'apis needs-voter', role: 'group', 'aria-label': 'API' }, Object.keys(views).map(apiLink)),
     h('nav', { 'aria-label': t('views') }, Object.keys(views[api] ?? {}).filter((name) => !wasLearner || viewsAtLearner.includes(name)).map(tab)),
     stateLink(),
-    (user() || page.status.isV2AuthOn || page.status.isV3AuthOn) && h('button', { type: 'button', class: 'quiet', onclick: user() ? leave : page.askForLogin, 'data-key': 'login' }, user() ? [t('logOut'), ' ', named(user())] : t('logIn')),
-    h('button', { type: 'button', class: 'quiet', onclick: settings }, t('settings')));
+    (user() || page.status.isV2AuthOn || page.status.isV3AuthOn) && h('button', { type: 'button', class: 'quiet', onclick: user() ? leave : askForLogin, 'data-key': 'login' }, user() ? [t('logOut'), ' ', named(user())] : t('logIn')),
+    h('button', { type: 'button', class: 'quiet', onclick: settings, 'data-key': 'settings' }, t('settings')));
   document.title = `${t(view?.name ?? 'keys')} · netcd`;
+}
+
+/** A guest who logs in, and a user who logs in again, keep what they are editing. */
+function enter(name, password) {
+  const dialogs = openDialogs().slice(0, -1); // The last one is the login.
+  const keepsWork = (view?.isUnsaved?.() || dialogs.length > 0) && [null, name].includes(user());
+  if (!keepsWork && !mayLeave(dialogs)) {
+    return staysOpen;
+  }
+  logIn(name, password);
+  if (keepsWork) {
+    readAgain();
+    page.status.refresh();
+  } else {
+    dialogs.forEach((dialog) => dialog.close());
+    startAnew();
+  }
+  return null;
 }
 
 function leave() {

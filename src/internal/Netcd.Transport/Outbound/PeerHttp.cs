@@ -53,7 +53,7 @@ public sealed class PeerHttp : IDisposable
     }
 
     /// <summary>Creates a request for a path at a member's peer URL, which may name a Unix socket.</summary>
-    internal static HttpRequestMessage CreateRequest(HttpMethod method, Uri peerUrl, string path) =>
+    public static HttpRequestMessage CreateRequest(HttpMethod method, Uri peerUrl, string path) =>
         UnixSocketUrl.From(peerUrl)?.CreateRequest(method, path) ?? new HttpRequestMessage(method, new Uri(peerUrl, path));
 
     /// <summary>Sends the request and reads the response headers.</summary>

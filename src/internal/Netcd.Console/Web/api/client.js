@@ -124,16 +124,6 @@ export async function request(method, path, options) {
   return { body: text ? JSON.parse(text) : null, index: Number(response.headers.get('X-Etcd-Index')) };
 }
 
-/** Asks another member, without the user's password; null if this browser can't reach it. */
-export async function askMember(url, path, readBody) {
-  try {
-    const response = await fetch(new URL(path, url), { signal: AbortSignal.timeout(2500), cache: 'no-store', credentials: 'omit' });
-    return response.ok ? await readBody(response) : null;
-  } catch {
-    return null;
-  }
-}
-
 function setClock(time) {
   if (Number.isFinite(time)) {
     const ahead = time - Date.now();

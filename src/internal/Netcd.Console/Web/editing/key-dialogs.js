@@ -7,7 +7,7 @@ import { parentOf } from './key-store.js';
 import { askToExport, askToTransfer } from './transfer-dialogs.js';
 
 /** @import { Bytes } from '../api/bytes.js' */
-/** @import { KeyStore, Source, Version } from './key-store.js' */
+/** @import { KeyStore, Source } from './key-store.js' */
 
 /** The server's limit. */
 const ttlMax = 9_000_000_000;
@@ -15,12 +15,12 @@ const ttlMax = 9_000_000_000;
 /** @param {number} seconds 0 for none */
 export const ttlInput = (seconds) => h('input', { name: 'ttl', type: 'number', min: 1, max: ttlMax, step: 1, value: seconds || '' });
 
-/** @param {KeyStore} store @param {Source} source @param {Version | null} version of a key, as the pane shows it */
-export const keyActions = (store, source, version) => [
+/** @param {KeyStore} store @param {Source} source */
+export const keyActions = (store, source) => [
   button(t('copy'), () => askToTransfer(store, source, 'Copy'), 'writes'),
   button(t('rename'), () => askToTransfer(store, source, 'Rename'), 'writes'),
   button(t('export'), () => askToExport(store, source), 'needs-voter'),
-  button(t('delete'), () => askToDelete(store, source.key, version), 'danger writes'),
+  button(t('delete'), () => askToDelete(store, source), 'danger writes'),
 ];
 
 /** @param {KeyStore} store @param {Bytes} folder */
@@ -52,18 +52,13 @@ export function askToCreate(store, folder) {
   });
 }
 
-/** @param {KeyStore} store @param {Bytes} key @param {Version | null} version null for a folder */
-function askToDelete(store, key, version) {
-  const destroyKey = async () => {
-    if (!version || !await store.deleteIfUnchanged(version)) {
-      throw new Error(t('failChanged'));
-    }
-    return true;
-  };
+/** @param {KeyStore} store @param {Source} source */
+function askToDelete(store, { key, isFolder }) {
   askToDestroy({
     subject: formatKey(key),
     name: formatKey(key.match(/[^/]+(?=\/*$)/)?.[0] ?? key),
-    survey: async () => (version ? { text: t('deleteKeys', { n: 1 }), destroy: destroyKey } : store.surveyFolder(key)),
+    survey: async () => (isFolder ? store.surveyFolder(key)
+      : { text: t('deleteKeys', { n: 1 }), destroy: () => store.deleteKey(key).then(() => true) }),
     ondone: () => {
       notify(t('deleted', { key: formatKey(key) }));
       store.show({ key: parentOf(key), isFolder: true });

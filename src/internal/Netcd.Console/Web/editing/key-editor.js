@@ -1,7 +1,7 @@
 // Edits a value, and in v2 its TTL. A save changes only what the user has changed, and replaces only a version that the user has seen.
 import { formatKey } from '../api/bytes.js';
 import { indent, isJson } from '../keys/value-forms.js';
-import { button, explain, field, fill, h, mayDiscard, notify, t } from '../parts/ui.js';
+import { button, explain, field, fill, h, mayDiscard, notify, offerLogin, t } from '../parts/ui.js';
 import { whole } from '../parts/update.js';
 import { isObject } from '../values/kubernetes.js';
 import { ValueField } from '../values/value-field.js';
@@ -65,7 +65,8 @@ export class KeyEditor {
     fill(this.#problem);
     this.#submit.disabled = true;
     this.#submit.textContent = t('saving'); // Without a quorum, it takes seconds.
-    await (this.isChanged ? this.#save() : Promise.resolve(this.close())).catch((error) => fill(this.#problem, explain(error)));
+    await (this.isChanged ? this.#save() : Promise.resolve(this.close()))
+      .catch((error) => fill(this.#problem, explain(error), ' ', offerLogin(error)));
     this.#submit.disabled = false;
     this.#submit.textContent = t('save');
   }

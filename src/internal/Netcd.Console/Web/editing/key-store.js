@@ -12,6 +12,8 @@
  * @property {Bytes} path below its folder
  * @property {Bytes} value
  * @property {number} ttl in seconds; 0 for none
+ * @property {number} [expires] of a v2 key that is read from the cluster, in Unix ms. It counts instead of `ttl`.
+ * @property {boolean} [hasLostLease] whether it is from an old revision, and its lease is gone
  * @property {string | null} [lease] of a v3 key that is read from the cluster
  * @property {string} [leaseName] in a file, the same for the keys that share a lease
  * @property {number} [modRevision] of a key that is read from the cluster
@@ -25,6 +27,7 @@
  * @property {Entry} entry
  * @property {Bytes} target
  * @property {number} modRevision of the target; 0 if it does not exist
+ * @property {boolean} [endsExpiry] whether it makes a key permanent that would expire
  * @property {{ key: Bytes, modRevision: number }} [source] the key that it deletes
  */
 
@@ -39,7 +42,7 @@
  * @property {(key: Bytes, entry: Entry) => Promise<void>} create
  * @property {(key: Bytes, value: Bytes, base: Version | null, ttl: number | null) => Promise<{ succeeded: boolean, current: any }>} save
  *   writes unless another client has changed `base`. A `ttl` of null keeps the expiry.
- * @property {(version: Version) => Promise<boolean>} deleteIfUnchanged
+ * @property {(key: Bytes) => Promise<unknown>} deleteKey whatever its value has become, but never a directory
  * @property {(folder: Bytes) => Promise<Survey>} surveyFolder
  * @property {(source: Source, needsTtls?: boolean) => Promise<Entry[]>} read
  * @property {(entries: Entry[], target: Bytes) => Promise<Step[]>} plan compares with the keys that exist, and deletes none

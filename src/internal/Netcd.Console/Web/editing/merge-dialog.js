@@ -24,7 +24,8 @@ export function askToMerge({ api, base, mine, theirs, ttlFor, save, ongiveup }) 
   const content = h('div', { class: 'stack' });
   /** @type {ValueField} */
   let result;
-  let conflicts = 0;
+  /** @type {string[]} Those of the conflicts, if there are any. */
+  let marks = [];
   show(base.value, mine);
   const { dialog } = ask({
     title: t('conflictTitle'),
@@ -32,7 +33,7 @@ export function askToMerge({ api, base, mine, theirs, ttlFor, save, ongiveup }) 
     isWide: true,
     body: [h('p', { class: 'key' }, keyLabel(base.key)), content],
     act: async () => {
-      if (conflicts > 0 && /^(<{7}|={7}|>{7})$/m.test(result.input.value)) {
+      if (result.input.value.split('\n').some((line) => marks.includes(line))) {
         throw new Error(t('marksLeft'));
       }
       const [value, common] = [result.read(), theirs?.value ?? ''];
@@ -49,18 +50,23 @@ export function askToMerge({ api, base, mine, theirs, ttlFor, save, ongiveup }) 
   function show(common, own) {
     const isText = theirs !== null && [common, own, theirs.value].every(isEditableAsText);
     const [was, ours, other] = [common, own, theirs?.value ?? ''].map((value) => (isText ? encode(value, 'text') : ''));
-    const merged = merge(was, ours, other);
-    const model = isText && theirs && hasCr(own) === hasCr(common) && other.includes('\n') ? theirs.value : own; // For the line ends.
-    conflicts = merged.conflicts;
+    const { text, conflicts, marks: used } = merge(was, ours, other);
+    const isUntouched = theirs !== null && own === common; // Only the TTL was changed.
+    const hasTheirLineEnds = isUntouched || (isText && hasCr(own) === hasCr(common) && other.includes('\n'));
+    const model = theirs && hasTheirLineEnds ? theirs.value : own;
+    const wasTyped = content.querySelector('.typed') !== null;
+    marks = conflicts > 0 ? used : [];
     result = new ValueField(model, t('merged'));
-    result.set(isText ? encodeUtf8(fromEditor(merged.text, model)) : own);
-    const advice = !theirs ? `${api}Recreates` : !isText ? 'saveOverwrites' : conflicts > 0 ? 'mergeByHand' : 'mergedAlready';
+    result.input.classList.toggle('typed', wasTyped);
+    result.set(isText ? encodeUtf8(fromEditor(text, model)) : model);
+    const advice = !theirs ? `${api}Recreates`
+      : conflicts > 0 ? 'mergeByHand' : isText || isUntouched ? 'mergedAlready' : 'saveOverwrites';
     const ttl = ttlFor(theirs) ?? theirs?.ttl;
     fill(content,
       theirs && diffTable([t(`${api}Theirs`, { revision: theirs.modRevision }), t('mine')], theirs.value, own),
       h('p', { role: 'status' }, t(advice, { n: conflicts })),
       api === 'v2' && Boolean(ttl || theirs?.ttl || base.ttl)
-        && hint(t('expiries', { theirs: expiryOf(theirs?.ttl), saved: expiryOf(ttl) })),
+        && hint([theirs && t('theirExpiry', { when: expiryOf(theirs.ttl) }), ' ', t('savedExpiry', { when: expiryOf(ttl) })]),
       h('div', { class: 'actions' }, button(t('takeTheirs'), giveUp), button(t('takeMine'), () => takeOwn(own))),
       result.elements);
   }
@@ -74,8 +80,10 @@ export function askToMerge({ api, base, mine, theirs, ttlFor, save, ongiveup }) 
   }
 
   function giveUp() {
-    dialog.close();
-    ongiveup();
+    if (mayDiscard(result.input.matches('.typed'))) {
+      dialog.close();
+      ongiveup();
+    }
   }
 }
 

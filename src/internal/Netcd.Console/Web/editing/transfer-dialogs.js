@@ -24,8 +24,9 @@ export function askToTransfer(store, source, verb) {
       field(t('newPath'), textInput('target', { required: true, value: formatKey(key) }), t(`${store.api}${verb}Hint`)),
     ],
     makePlan: async (data) => {
-      const typed = store.clean(parseKey(textOf(data, 'target')));
-      const target = { key: isFolder ? asFolder(typed) : typed, isFolder };
+      const typed = parseKey(textOf(data, 'target'));
+      const ownName = !isFolder && typed.endsWith('/') ? key.replace(/^.*\//s, '') : ''; // It goes into that folder.
+      const target = { key: isFolder ? asFolder(store.clean(typed)) : store.clean(typed + ownName), isFolder };
       if (isFolder ? target.key.startsWith(key) : target.key === key) {
         throw new Error(t('intoItself'));
       }
@@ -42,24 +43,28 @@ export function askToTransfer(store, source, verb) {
 /** @param {KeyStore} store @param {Bytes} folder is offered unless the file names its own */
 export function askToImport(store, folder) {
   const into = textInput('target', { value: formatKey(folder), oninput: () => { isTyped = true; } });
-  const file = h('input', { type: 'file', required: true, accept: '.json,.yaml,.yml', onchange: load });
+  const file = h('input', { type: 'file', required: true, accept: '.json,.yaml,.yml', onchange: () => load().catch(() => {}) });
   let isTyped = false;
-  /** @type {ReturnType<typeof readFile>} */
-  let content;
   askWithDryRun({
     title: t('importTitle'),
     questions: [field(t('file'), file, t('importHint')), field(t('into'), into, t(`${store.api}IntoHint`))],
     makePlan: async () => {
-      const { entries } = await content;
+      const { entries } = await load();
       const key = asFolder(parseKey(into.value));
       return planToWrite(store, await store.plan(entries, key), { key, isFolder: true });
     },
   });
 
-  function load() {
-    content = readFile(file.files?.[0] ?? new File([], ''));
-    content.then((found) => { into.value = isTyped ? into.value : formatKey(found.folder ?? folder); })
-      .catch(() => {}); // The dry run reports it.
+  /** Each dry run reads the file again. A browser refuses that if it has changed since it was chosen. */
+  async function load() {
+    const found = await readFile(file.files?.[0] ?? new File([], '')).catch((error) => {
+      if (error instanceof DOMException) {
+        file.value = '';
+      }
+      throw error instanceof DOMException ? new Error(t('fileChanged')) : error;
+    });
+    into.value = isTyped ? into.value : formatKey(found.folder ?? folder);
+    return found;
   }
 }
 
@@ -79,7 +84,11 @@ export function askToExport(store, source) {
       const name = formatKey(key.split('/').filter(Boolean).at(-1) ?? 'keys');
       saveFile(`${name}.${format}`, await formatFile(store.api, folder, entries, format === 'yaml'));
       const lost = entries.filter(({ isLossy }) => isLossy).length;
-      notify([t('exported', { n: entries.length }), lost > 0 && t('exportedLost', { n: lost })].filter(Boolean).join('. '));
+      const unleased = entries.filter(({ hasLostLease }) => hasLostLease).length;
+      notify([
+        t('exported', { n: entries.length }), lost > 0 && t('exportedLost', { n: lost }),
+        unleased > 0 && t('exportedUnleased', { n: unleased }),
+      ].filter(Boolean).join('. '));
     },
   });
 }
@@ -127,11 +136,13 @@ const count = (steps, kind) => steps.filter((step) => step.kind === kind).length
 function describeSteps(steps, obstacle) {
   const amounts = ['create', 'change', 'same', 'permanent', 'blocked', 'lost'].filter((kind) => count(steps, kind) > 0)
     .map((kind) => t(`plan_${kind}`, { n: count(steps, kind) }));
+  const unending = steps.filter(({ kind, endsExpiry }) => kind === 'change' && endsExpiry).length;
   return [
     h('p', null, h('strong', null, t('planTitle')), ' ', amounts.join(' · ') || t('planEmpty')),
     h('ul', { class: 'plan', tabindex: 0 }, steps.slice(0, stepsShownMax)
       .map(({ target, kind }) => h('li', { class: kind }, h('span', null, t(`kind_${kind}`)), keyLabel(target)))),
     steps.length > stepsShownMax && hint(t('andMore', { n: steps.length - stepsShownMax })),
+    unending > 0 && h('p', { class: 'warning' }, t('planEndsExpiry', { n: unending })),
     obstacle && h('p', { class: 'problem' }, obstacle),
   ];
 }

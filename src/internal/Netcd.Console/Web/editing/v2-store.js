@@ -1,5 +1,6 @@
 // Edits v2 keys. Their API has text, directories and TTLs, and no transactions.
 import { decodeUtf8, encodeUtf8 } from '../api/bytes.js';
+import { now } from '../api/client.js';
 import * as api from '../api/keys.js';
 import { hasLostBytes } from '../keys/value-forms.js';
 import { surveyByListing } from '../parts/destroy-dialog.js';
@@ -33,7 +34,7 @@ export const v2Store = {
     await put(pathOf(key), { value: textOf(value), ttl, dir: isDirectory, prevExist: false });
   },
   save,
-  deleteIfUnchanged: ({ key, modRevision }) => succeeds(remove(pathOf(key), { prevIndex: modRevision }), changed),
+  deleteKey: (key) => succeeds(remove(pathOf(key), {}), notFound),
   surveyFolder: (folder) => surveyByListing(
     async () => (await readAll(folder)).slice(1).map(({ key, dir }) => `${key}${dir ? '/' : ''}`),
     (names) => [t('deleteMany', { n: names.filter((name) => !name.endsWith('/')).length }), ' ',
@@ -53,8 +54,11 @@ export const addressOf = (path) => `#/keys/${path.split('/').filter(Boolean).map
 export const versionOf = (node) =>
   ({ key: encodeUtf8(node.key ?? '/'), value: encodeUtf8(node.value ?? ''), modRevision: node.modifiedIndex, ttl: ttlOf(node) });
 
-/** A key that is due does not become permanent. @param {Node} node */
-const ttlOf = ({ expiration, ttl = 0 }) => (expiration ? Math.max(1, ttl) : 0);
+/** A key that is due does not become permanent. @param {number} expires in Unix ms, if it does */
+export const secondsUntil = (expires) => (expires ? Math.max(1, Math.round((expires - now()) / 1000)) : 0);
+
+/** The API rounds a TTL up, which would move the expiry at each save. It bounds what this device's clock says. @param {Node} node */
+const ttlOf = ({ expiration, ttl = 0 }) => (expiration ? Math.max(1, ttl - 1, Math.min(ttl, secondsUntil(Date.parse(expiration)))) : 0);
 
 /** @param {Bytes} bytes */
 function textOf(bytes) {
@@ -106,6 +110,7 @@ async function read({ key }) {
     path: encodeUtf8((node.key ?? '').slice(start).replace(/^\//, '')),
     value: encodeUtf8(node.value ?? ''),
     ttl: ttlOf(node),
+    expires: Date.parse(node.expiration ?? ''),
     modRevision: node.modifiedIndex,
     isDirectory: node.dir,
     isLossy: hasLostBytes(`${node.key}${node.value}`),
@@ -122,7 +127,8 @@ async function plan(entries, target) {
     api.checkPath(path);
     const old = nodes.get(path);
     const kind = entry.isLossy ? 'lost' : directoriesAbove(path).some(isKey) ? 'blocked' : compare(entry, old);
-    return { kind, entry, target: encodeUtf8(path), modRevision: old?.modifiedIndex ?? 0 };
+    const endsExpiry = kind === 'change' && Boolean(old?.expiration) && !entry.ttl;
+    return { kind, entry, target: encodeUtf8(path), modRevision: old?.modifiedIndex ?? 0, endsExpiry };
   });
 }
 
@@ -148,9 +154,9 @@ async function write(steps, { onprogress, signal }) {
     .sort((one, other) => (one.target < other.target ? -1 : 1));
   let done = 0;
   onprogress(done, open.length);
-  const writeOne = async (/** @type {Step} */ { target, modRevision, entry: { value, ttl, isDirectory } }) => {
+  const writeOne = async (/** @type {Step} */ { target, modRevision, entry: { value, ttl, expires, isDirectory } }) => {
     const guard = modRevision ? { prevIndex: modRevision } : { prevExist: false };
-    await put(pathOf(target), { value: textOf(value), ttl, dir: isDirectory, ...guard });
+    await put(pathOf(target), { value: textOf(value), ttl: expires ? secondsUntil(expires) : ttl, dir: isDirectory, ...guard });
     onprogress(++done, open.length);
   };
   await forEach(open.filter(({ entry }) => entry.isDirectory), writeOne, signal, 1); // A key would create its directory without the TTL.

@@ -26,14 +26,14 @@ export const v3Store = (scope) => ({
   show: ({ key, isFolder }) => navigate('keys', { [isFolder ? 'prefix' : 'key']: key }),
   create,
   save: (key, value, base) => kv.putIfUnchanged(key, value, base?.modRevision ?? 0),
-  deleteIfUnchanged: kv.deleteIfUnchanged,
+  deleteKey: kv.deleteKey,
   surveyFolder: async (folder) => {
     const { count, revision } = await kv.countKeys([prefixRange(folder)], folder);
-    return { text: t('deleteKeys', { n: count }), destroy: () => kv.deletePrefixIfUnchanged(folder, revision) };
+    return { text: t('deleteKeys', { n: count }), destroy: () => kv.deletePrefixUnlessGrown(folder, revision) };
   },
   read: async ({ key, isFolder, revision = 0 }, needsTtls) => {
     const entries = await readEntries(scope, isFolder ? prefixRange(key) : { from: key, end: `${key}\0` }, key, revision);
-    return needsTtls ? withTtls(entries) : entries;
+    return needsTtls ? withTtls(entries, revision !== 0) : entries;
   },
   plan,
   write: writeSteps,
@@ -85,12 +85,16 @@ export async function readEntries(scope, range, prefix, revision) {
   return entries;
 }
 
-/** An expired key does not become permanent. @param {Entry[]} entries */
-async function withTtls(entries) {
+/**
+ * A key that expires just now does not become permanent. An old one whose lease is gone does, or an import would lose it at once.
+ * @param {Entry[]} entries @param {boolean} areOld
+ */
+async function withTtls(entries, areOld) {
   const leases = [...new Set(entries.flatMap(({ lease }) => lease ?? []))];
   const ttls = new Map(await readEach(leases, async (id) => /** @type {const} */ ([id, (await getLease(id, false))?.ttl])));
-  return entries.map((entry) =>
-    (entry.lease ? { ...entry, ttl: ttls.get(entry.lease) || 1, leaseName: formatLeaseId(entry.lease) } : entry));
+  return entries.map((entry) => (!entry.lease ? entry
+    : areOld && ttls.get(entry.lease) === undefined ? { ...entry, hasLostLease: true }
+      : { ...entry, ttl: ttls.get(entry.lease) || 1, leaseName: formatLeaseId(entry.lease) }));
 }
 
 /** Skips the directories of a v2 file. @type {KeyStore['plan']} */
@@ -107,7 +111,8 @@ async function plan(entries, prefix) {
       const old = found[index];
       const isSame = old?.value === entry.value && (entry.ttl ? old.lease !== null : old.lease === (entry.lease ?? null));
       const kind = isSame ? 'same' : old ? 'change' : 'create';
-      steps.push({ kind, entry, target: prefix + entry.path, modRevision: old?.modRevision ?? 0 });
+      const endsExpiry = Boolean(old?.lease) && !entry.ttl && !entry.lease;
+      steps.push({ kind, entry, target: prefix + entry.path, modRevision: old?.modRevision ?? 0, endsExpiry });
     }
   }
   return steps;

@@ -1,12 +1,12 @@
 // One key: its value, its indexes and time to live, what happened to it, and what can be done with it.
 import { encodeUtf8 } from '../api/bytes.js';
-import { now, Refusal } from '../api/client.js';
+import { Refusal } from '../api/client.js';
 import { readIfThere, write } from '../api/keys.js';
 import { askToCreate, keyActions, ttlInput } from '../editing/key-dialogs.js';
 import { KeyEditor } from '../editing/key-editor.js';
 import { asFolder } from '../editing/key-store.js';
 import { askToExport } from '../editing/transfer-dialogs.js';
-import { addressOf, v2Store, versionOf } from '../editing/v2-store.js';
+import { addressOf, secondsUntil, v2Store, versionOf } from '../editing/v2-store.js';
 import { ask, field, tell } from '../parts/dialog.js';
 import { h, hasSigns, named, preview, readable } from '../parts/element.js';
 import { button, countdown, facts, hint, problem } from '../parts/ui.js';
@@ -37,9 +37,17 @@ export class KeyPane {
     await (node && !node.isDirectory ? this.read() : this.render());
   }
 
+  /** Takes another key's page away, until `show` follows. */
+  wait(path) {
+    if (path !== this.path && !this.hasFailed) {
+      Object.assign(this, { path: null, editor: null, isOutdated: false });
+      update(this.element, hint(t('loading')));
+    }
+  }
+
   fail(failure) {
     Object.assign(this, { path: null, editor: null, hasFailed: true, isOutdated: false });
-    update(this.element, this.back(), problem(this.page, failure));
+    update(this.element, this.back(), problem(failure));
   }
 
   /** An event that comes meanwhile is at least as new. */
@@ -97,7 +105,7 @@ export class KeyPane {
       node?.take(stored);
     }
     update(this.element, this.back(), this.head(), stored && !stored.dir ? this.ofKey() : node?.isDirectory ? this.ofDirectory() : [
-      latest ? h('p', { class: 'problem', role: 'status' }, t('keyGone')) : problem(this.page, new Refusal(404, { errorCode: 100, cause: path })),
+      latest ? h('p', { class: 'problem', role: 'status' }, t('keyGone')) : problem(new Refusal(404, { errorCode: 100, cause: path })),
       this.history(),
     ]);
   }
@@ -116,7 +124,7 @@ export class KeyPane {
       h('div', { class: 'actions' },
         button(t('new'), () => askToCreate(v2Store, source.key), 'primary writes'),
         isRoot ? button(t('export'), () => askToExport(v2Store, source))
-          : [button(t('setTtl'), () => askForTtl(node), 'writes'), keyActions(v2Store, source, null)]),
+          : [button(t('setTtl'), () => askForTtl(node), 'writes'), keyActions(v2Store, source)]),
       this.childrenOf(node),
       isRoot && node.children?.length === 0 && [
         hint(t('v2Empty')),
@@ -147,7 +155,7 @@ export class KeyPane {
         stored.expiration && [t('expires'), countdown(Date.parse(stored.expiration))],
       ]),
       h('div', { class: 'actions' },
-        button(t('edit'), () => this.edit(), 'primary writes'), keyActions(v2Store, { key: version.key, isFolder: false }, version)),
+        button(t('edit'), () => this.edit(), 'primary writes'), keyActions(v2Store, { key: version.key, isFolder: false })),
       hasLostBytes(stored.value) && hint(t('lostBytes')),
       hasSigns((stored.value ?? '').replace(/\r\n/g, '\n')) && hint(t('hasSigns')),
       this.tabs.show(version),
@@ -195,7 +203,7 @@ export class KeyPane {
       : h('ol', { class: 'history' }, lines.reverse().map(({ at, change }) => h('li', { 'data-key': change.revision },
         h('time', { datetime: at.toISOString() }, time(at)), ' ',
         h('span', { class: 'tag' }, t(`action_${change.action}`)), ' ', t('atIndex', { index: change.revision }),
-        !isRemoval(change.action) && h('pre', { tabindex: 0 }, readable(change.text)))));
+        !isRemoval(change.action) && h('pre', { tabindex: 0 }, readable(change.text())))));
   }
 }
 
@@ -220,5 +228,3 @@ function askForTtl({ path, created, expires }) {
     },
   });
 }
-
-const secondsUntil = (expires) => (expires ? Math.max(1, Math.round((expires - now()) / 1000)) : 0);

@@ -55,6 +55,8 @@ export function keysView(page) {
 
   /** Shows a key, or the tree alone. */
   async function open(path) {
+    pane.hasFailed &&= path === shownPath;
+    pane.wait(path);
     shownPath = path;
     const turn = ++opening;
     element.classList.toggle('has-choice', path !== '/');

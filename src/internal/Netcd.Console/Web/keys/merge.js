@@ -1,7 +1,7 @@
 // Two people changed one text: which lines differ, and what both wanted.
 
-/** Beyond this many pairs of lines, texts are not compared line by line. */
-const pairsMax = 4_000_000;
+/** If more of the lines that both texts have are moved or repeated, the texts are not compared line by line. */
+const editsMax = 4000;
 
 /** The lines of two texts beside each other: { one, other }, null where a text has no such line. */
 export function align(one, other) {
@@ -21,11 +21,16 @@ export function align(one, other) {
 
 /**
  * What two texts made of a third one, in one text. Where both changed the same lines, both stand there between marks.
- * @returns {{ text: string, conflicts: number }}
+ * @returns {{ text: string, conflicts: number, marks: string[] }} the marks are lines that none of the texts has
  */
 export function merge(base, mine, theirs) {
   const [lines, own, others] = [base, mine, theirs].map((text) => text.split('\n'));
   const [toOwn, toOthers] = [new Map(common(lines, own)), new Map(common(lines, others))];
+  const taken = new Set([...lines, ...own, ...others]);
+  let marks = ['<<<<<<<', '=======', '>>>>>>>'];
+  while (marks.some((mark) => taken.has(mark))) {
+    marks = marks.map((mark) => mark + mark[0]);
+  }
   const merged = [];
   let conflicts = 0;
   let start = [0, 0, 0];
@@ -37,19 +42,19 @@ export function merge(base, mine, theirs) {
     const end = isEnd ? [lines.length, own.length, others.length] : [place, toOwn.get(place), toOthers.get(place)];
     const [was, ours, other] = [lines, own, others].map((text, at) => text.slice(start[at], end[at]));
     if (same(ours, other) || same(was, other)) {
-      merged.push(...ours);
+      merged.push(ours);
     } else if (same(was, ours)) {
-      merged.push(...other);
+      merged.push(other);
     } else {
       conflicts++;
-      merged.push('<<<<<<<', ...ours, '=======', ...other, '>>>>>>>');
+      merged.push(marks[0], ours, marks[1], other, marks[2]);
     }
     if (!isEnd) {
       merged.push(lines[place]);
     }
     start = end.map((at) => at + 1);
   }
-  return { text: merged.join('\n'), conflicts };
+  return { text: merged.flat().join('\n'), conflicts, marks };
 }
 
 const same = (one, other) => one.length === other.length && one.every((line, place) => line === other[place]);
@@ -65,37 +70,45 @@ function common(left, right) {
     leftEnd--;
     rightEnd--;
   }
-  const pairs = Array.from({ length: start }, (_, place) => [place, place]);
-  pairs.push(...between(left, right, start, leftEnd, rightEnd));
-  for (let place = 0; leftEnd + place < left.length; place++) {
-    pairs.push([leftEnd + place, rightEnd + place]);
-  }
-  return pairs;
+  const places = (from, end) => Array.from({ length: end - from }, (_, offset) => from + offset);
+  const shared = (lines, end, others) => places(start, end).filter((place) => others.has(lines[place]));
+  const [ones, others] = [shared(left, leftEnd, new Set(right)), shared(right, rightEnd, new Set(left))];
+  return [
+    ...places(0, start).map((place) => [place, place]),
+    ...match(ones.map((place) => left[place]), others.map((place) => right[place])).map(([one, other]) => [ones[one], others[other]]),
+    ...places(leftEnd, left.length).map((place) => [place, place - leftEnd + rightEnd]),
+  ];
 }
 
-function between(left, right, start, leftEnd, rightEnd) {
-  const [rows, columns] = [leftEnd - start, rightEnd - start];
-  if (rows * columns === 0 || rows * columns > pairsMax) {
-    return [];
-  }
-  const width = columns + 1;
-  const lengths = new Uint32Array((rows + 1) * width); // Of the longest sequence from here to the end.
-  for (let row = rows - 1; row >= 0; row--) {
-    for (let column = columns - 1; column >= 0; column--) {
-      lengths[row * width + column] = left[start + row] === right[start + column]
-        ? lengths[(row + 1) * width + column + 1] + 1
-        : Math.max(lengths[(row + 1) * width + column], lengths[row * width + column + 1]);
+/** Myers' algorithm. `rounds[edits][inserts]` is how far into `left` a path gets with that many edits, of which some insert a line. */
+function match(left, right) {
+  const rounds = [];
+  const isInsert = (edits, inserts) => inserts === edits || (inserts > 0 && rounds[edits - 1][inserts - 1] > rounds[edits - 1][inserts]);
+  const startOf = (edits, inserts) =>
+    (edits === 0 ? 0 : isInsert(edits, inserts) ? rounds[edits - 1][inserts - 1] : rounds[edits - 1][inserts] + 1);
+  for (let edits = 0; edits <= editsMax; edits++) {
+    rounds.push(new Uint32Array(edits + 1));
+    for (let inserts = 0; inserts <= edits; inserts++) {
+      const shift = 2 * inserts - edits;
+      let place = startOf(edits, inserts);
+      while (place < left.length && left[place] === right[place + shift]) {
+        place++;
+      }
+      rounds[edits][inserts] = place;
+      if (place >= left.length && place + shift >= right.length) {
+        return walkBack(edits, inserts);
+      }
     }
   }
-  const pairs = [];
-  for (let [row, column] = [0, 0]; row < rows && column < columns;) {
-    if (left[start + row] === right[start + column]) {
-      pairs.push([start + row++, start + column++]);
-    } else if (lengths[(row + 1) * width + column] >= lengths[row * width + column + 1]) {
-      row++;
-    } else {
-      column++;
+  return [];
+
+  function walkBack(edits, inserts) {
+    const pairs = [];
+    for (; edits >= 0; inserts -= isInsert(edits, inserts) ? 1 : 0, edits--) {
+      for (let place = rounds[edits][inserts] - 1; place >= startOf(edits, inserts); place--) {
+        pairs.push([place, place + 2 * inserts - edits]);
+      }
     }
+    return pairs.reverse();
   }
-  return pairs;
 }

@@ -3,17 +3,18 @@
 /** @import { Bytes } from '../api/bytes.js' */
 
 /**
- * @typedef {{ revision: number, key: Bytes, action: string, text: string }} Change `text` is the start of the value.
+ * @typedef {{ revision: number, key: Bytes, action: string, text: () => string }} Change `text` gives the start of the value.
  * @typedef {{ name: string, values?: object }} Notice why changes may be missing
  * @typedef {{ at: Date, number: number, change?: Change, notice?: Notice }} Line `number` counts the changes up to it.
  */
 
-const linesMax = 5000;
+export const linesMax = 5000;
 
 export class ChangeLog {
   /** @type {Line[]} Oldest first. */
   lines = [];
   count = 0;
+  hasDropped = false;
   filter = '';
   /** @type {{ lines: Line[], count: number } | null} */
   paused = null;
@@ -28,7 +29,7 @@ export class ChangeLog {
   add(change) {
     this.lines.push({ at: new Date(), number: ++this.count, change });
     if (this.lines.length > linesMax * 1.2) {
-      this.lines = this.lines.slice(-linesMax);
+      [this.lines, this.hasDropped] = [this.lines.slice(-linesMax), true];
     }
   }
 
@@ -44,7 +45,7 @@ export class ChangeLog {
   }
 
   clear() {
-    this.lines = [];
+    [this.lines, this.hasDropped] = [[], false];
     this.paused &&= { lines: [], count: this.count };
   }
 }

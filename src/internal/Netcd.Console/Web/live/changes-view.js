@@ -2,16 +2,20 @@
 import { findsIn } from '../api/bytes.js';
 import { button, h, keyLabel, number, preview, problem, t, textInput, time, virtualList } from '../parts/ui.js';
 import { update } from '../parts/update.js';
+import { linesMax } from './change-log.js';
 
-/** @import { Page, View } from '../parts/ui.js' */
+/** @import { View } from '../parts/ui.js' */
 /** @import { Change, ChangeLog, Line } from './change-log.js' */
 
+/** What the filter finds an action by: its label, and the names of both APIs. @param {string} action */
+const namesOf = (action) => [t(`action_${action}`), action.toLowerCase(), /delete|expire/i.test(action) ? 'delete' : 'put'];
+
 /**
- * @param {Page} page @param {ChangeLog} log
+ * @param {ChangeLog} log
  * @param {() => Promise<unknown>} connect fails if the changes cannot be followed @param {(change: Change) => void} show opens its key
  * @returns {View}
  */
-export function changesView(page, log, connect, show) {
+export function changesView(log, connect, show) {
   /** @type {Line[]} */
   let shown = [];
   /** @type {unknown} What stands in for the status; null once connected. */
@@ -42,7 +46,7 @@ export function changesView(page, log, connect, show) {
   async function refresh() {
     const failure = await connect().then(() => null, (error) => error);
     if (failure || obstacle) {
-      obstacle = failure && problem(page, failure);
+      obstacle = failure && problem(failure);
       draw();
     }
   }
@@ -51,7 +55,7 @@ export function changesView(page, log, connect, show) {
     const { paused, count } = log;
     log.filter = filter.value;
     const [word, isIn] = [filter.value.trim().toLowerCase(), findsIn(filter.value)];
-    const matches = (/** @type {Line} */ { change }) => !change || isIn(change.key) || t(`action_${change.action}`) === word;
+    const matches = (/** @type {Line} */ { change }) => !change || isIn(change.key) || namesOf(change.action).includes(word);
     shown = (paused?.lines ?? log.lines).filter(matches).reverse();
     const waiting = paused && (word ? log.lines.filter((line) => line.change && line.number > paused.count && matches(line)).length
       : count - paused.count);
@@ -59,7 +63,7 @@ export function changesView(page, log, connect, show) {
     pause.setAttribute('aria-pressed', String(paused !== null));
     update(pause, t(paused ? 'goOn' : 'pause'));
     update(status, obstacle ?? (paused ? t('pausedState', { n: waiting }) : count === 0 ? t('noChanges') : t('changesSeen', { n: count })),
-      notice && h('strong', null, t(notice.name, notice.values)));
+      log.hasDropped && h('span', null, t('changesDropped', { n: linesMax })), notice && h('strong', null, t(notice.name, notice.values)));
     list.active = log.active ? shown.indexOf(log.active) : -1;
     list.draw();
   }
@@ -74,7 +78,7 @@ export function changesView(page, log, connect, show) {
         h('span', { class: 'index' }, number(change.revision)),
         h('span', { class: 'tag' }, t(`action_${change.action}`)),
         h('span', { class: 'name' }, keyLabel(change.key)),
-        preview(change.text.slice(0, 200)));
+        preview(change.text().slice(0, 200)));
   }
 
   /** @param {Line | undefined} line */

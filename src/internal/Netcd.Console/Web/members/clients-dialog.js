@@ -1,7 +1,8 @@
 // Shows who uses the member that serves this page.
-import { explain, request } from '../api/client.js';
+import { request } from '../api/client.js';
 import { ask } from '../parts/dialog.js';
 import { h, named } from '../parts/element.js';
+import { Report } from '../parts/report.js';
 import { bytes, number, t } from '../parts/words.js';
 
 /**
@@ -23,11 +24,10 @@ const columns = {
   prefixes: (client) => client.prefixes.map((prefix) => h('div', null, prefix === '\0' ? t('allKeys') : named(prefix))),
 };
 
-export async function showClients() {
-  const body = await request('GET', 'netcd/clients').then(
-    (response) => [h('p', null, t('clientsHint')), tableOf(response.body.clients.slice(0, rowsMax))],
-    (failure) => [h('p', { class: 'problem', role: 'alert' }, explain(failure))]);
-  ask(/** @type {any} */ ({ title: t('clients'), isWide: true, body }));
+export function showClients() {
+  const report = new Report(async () => tableOf((await request('GET', 'netcd/clients')).body.clients.slice(0, rowsMax)));
+  ask(/** @type {any} */ ({ title: t('clients'), isWide: true, body: [h('p', null, t('clientsHint')), report.element] }));
+  report.open();
 }
 
 /** @param {Client[]} clients */

@@ -1,15 +1,16 @@
 // Who belongs to the cluster, how each member is doing, and how many more may be lost.
-import { explain } from '../api/client.js';
-import { addMember, moveMember, readFigures, readMember, removeMember } from '../api/cluster.js';
+import { NoAnswer } from '../api/client.js';
+import { addMember, moveMember, readFigures, readProbes, removeMember } from '../api/cluster.js';
 import { moveLeader } from '../api/v3/members.js';
 import { ask, checkName, field, nameToType, tell } from '../parts/dialog.js';
 import { h, named, readable } from '../parts/element.js';
-import { button, consequences, textInput } from '../parts/ui.js';
+import { button, consequences, problem, textInput } from '../parts/ui.js';
 import { update } from '../parts/update.js';
 import { bytes, number, t } from '../parts/words.js';
 import { averages, Chart, rates } from './chart.js';
 import { showClients } from './clients-dialog.js';
 import { ofAdding, ofMoving, ofRemoving } from './consequences.js';
+import { startCommand } from './start-command.js';
 
 /** What is beyond these is told of in red. */
 const [clockMaxMs, lagMax, syncMaxMs] = [1000, 1000, 50];
@@ -22,37 +23,39 @@ export function membersView(page) {
   const table = h('div', { class: 'table-box', tabindex: 0, role: 'region', 'aria-label': t('members') });
   const charts = makeCharts();
   const hour = h('div', { class: 'hour' }, h('h2', null, t('lastHour')), h('div', { class: 'charts' }, charts.map(({ chart }) => chart.element)));
-  const details = new Map();
+  let details = new Map();
   const { status } = page;
   let samples = [];
   let places = null;
   const clients = h('button', { type: 'button', hidden: true, onclick: showClients }, t('clients'));
-  const element = h('section', { class: 'members' },
-    quorum,
-    h('div', { class: 'toolbar' }, h('h2', null, t('members')), clients, h('button', { type: 'button', class: 'writes', onclick: add }, t('addMember'))),
-    table,
-    hour);
+  const toolbar = h('div', { class: 'toolbar' }, h('h2', null, t('members')), clients, button(t('addMember'), add, 'writes'));
+  const element = h('section', { class: 'members' }, quorum, toolbar, table, hour);
   let hasAsked = false;
 
   return { element, open: draw, refresh, onstatus: draw };
 
   function draw() {
-    const { cluster, problem, isStale } = status;
-    if (!cluster) {
-      update(quorum, h('p', null, problem ? explain(problem) : t('loading')));
+    const { cluster, problem: failure, isStale } = status;
+    toolbar.hidden = table.hidden = !cluster || Boolean(failure && !(failure instanceof NoAnswer));
+    if (table.hidden) {
+      quorum.className = 'quorum';
+      update(quorum, h('div', { class: 'stack' }, failure ? problem(failure) : t('loading')));
       return;
     }
+    details = cluster.probes ?? details;
     if (!hasAsked) {
       refresh();
     }
     clients.hidden = !cluster.isNetcd;
     const canWrite = cluster.leader !== '';
-    quorum.className = `quorum ${isStale ? 'warn' : !canWrite ? 'bad' : cluster.mayLose === 0 && cluster.voters > 1 ? 'warn' : 'good'}`;
+    const isUnknown = isStale || (canWrite && cluster.mayLose === null);
+    quorum.className = `quorum ${isUnknown ? 'warn' : !canWrite ? 'bad' : cluster.mayLose === 0 && cluster.voters > 1 ? 'warn' : 'good'}`;
     update(quorum,
-      h('strong', { class: 'large' }, isStale ? '?' : canWrite ? number(cluster.mayLose) : '!'),
+      h('strong', { class: 'large' }, isUnknown ? '?' : canWrite ? number(cluster.mayLose) : '!'),
       h('div', null, isStale ? [h('p', { class: 'large-text' }, t('quorumUnknown')), h('p', null, t('quorumUnknownWhy'))] : [
-        h('p', { class: 'large-text' }, canWrite ? t('mayLose', { n: cluster.mayLose }) : t('noQuorumLarge')),
+        h('p', { class: 'large-text' }, isUnknown ? t('quorumUnknown') : canWrite ? t('mayLose', { n: cluster.mayLose }) : t('noQuorumLarge')),
         h('p', null, t('quorumExplained', { reachable: cluster.reachable, n: cluster.voters, quorum: cluster.quorum })),
+        cluster.unknown > 0 && h('p', null, t('votersUnknown', { n: cluster.unknown })),
         backupLine()]));
     const rows = [...cluster.members].sort((one, other) => one.name.localeCompare(other.name));
     update(table, h('table', { role: 'table' }, // On a phone the rows are no table to the browser; they stay one to readers.
@@ -70,9 +73,9 @@ export function membersView(page) {
 
   function rowOf(member, cluster) {
     const detail = details.get(member.id);
-    const isThere = Boolean(member.reachableSince);
+    const isThere = member.isReachable;
     const name = member.name || member.id;
-    const state = status.isStale ? 'unknown' : member.isLeader ? 'leads' : !isThere ? 'away' : member.role === 'learner' ? 'learner' : 'follows';
+    const state = status.isStale || isThere === null ? 'unknown' : member.isLeader ? 'leads' : !isThere ? 'away' : member.role === 'learner' ? 'learner' : 'follows';
     const cell = (column, content, className) => h('td', { role: 'cell', class: className, 'data-name': t(`column_${column}`) }, content);
     const figure = (column, value, format, isBad) =>
       cell(column, value === null || value === undefined ? h('span', { class: 'unknown', title: t('notTold') }, '–') : format(value), isBad && 'bad');
@@ -83,24 +86,23 @@ export function membersView(page) {
       figure('version', detail?.version, (version) =>
         (detail.netcdVersion ? h('span', { title: `etcd ${version}, commit ${detail.commit}` }, `netcd ${detail.netcdVersion}`) : version)),
       figure('clock', clockOf(detail), clockText, Math.abs(clockOf(detail)) > clockMaxMs),
-      figure('disk', detail?.usedBytes, (used) => t(detail.hasDiskFailed ? 'diskFailed' : detail.refusesWrites ? 'diskFull' : 'diskUse', { used: bytes(used), free: bytes(detail.freeBytes) }), detail?.refusesWrites),
+      figure('disk', detail?.usedBytes, (used) => t(detail.hasDiskFailed ? 'diskFailed' : detail.isDiskFull ? 'diskFull' : 'diskUse', { used: bytes(used), free: bytes(detail.freeBytes) }), detail?.isDiskFull || detail?.hasDiskFailed),
       figure('sync', detail?.syncMs, (ms) => `${number(ms, 1)} ms`, detail?.syncMs > syncMaxMs),
       cell('addresses', ['client', 'peer'].map((kind) => member[`${kind}URLs`].map((url) => h('div', null, h('small', null, t(`url_${kind}`)), ' ', named(url)))), 'urls'),
       h('td', { role: 'cell', class: 'wide' }, h('div', { class: 'actions' },
         !member.name && button(t('startCommand'), () => showStart(member.peerURLs, member.id)),
-        state === 'follows' && cluster.leader !== '' && button(t('makeLeader'), () => lead(member), 'writes', `${t('makeLeader')}: ${readable(name)}`),
+        state === 'follows' && Boolean(cluster.leader) && button(t('makeLeader'), () => lead(member), 'writes', `${t('makeLeader')}: ${readable(name)}`),
         button(t('move'), () => move(member, cluster), 'writes', t('moveNamed', { name })),
         h('button', { type: 'button', class: 'danger writes', 'aria-label': t('removeNamed', { name }), onclick: () => remove(member, cluster) }, t('remove')))));
   }
 
   async function refresh() {
     hasAsked = Boolean(status.cluster);
-    const members = status.cluster?.members ?? [];
-    await Promise.all([drawCharts(), ...members.map(async (member) => details.set(member.id, member.reachableSince ? await readMember(member) : null))]);
+    [details] = await Promise.all([status.cluster?.isNetcd ? readProbes().catch(() => new Map()) : details, drawCharts()]);
     draw();
   }
 
-  /** What most clocks say, that of this device among them: how far a member's is from it, in ms. */
+  /** What most clocks say, that of the process that serves this page among them: how far a member's is from it, in ms. */
   function clockOf(detail) {
     const ahead = [0, ...[...details.values()].map((other) => other?.clockAheadMs).filter(Number.isFinite)].sort((one, other) => one - other);
     return Number.isFinite(detail?.clockAheadMs) ? detail.clockAheadMs - ahead[(ahead.length - 1) >> 1] : null;
@@ -136,15 +138,8 @@ export function membersView(page) {
 
   /** The cluster knows of the member; it has to be started by hand. */
   function showStart(urls, id) {
-    const cluster = [...status.cluster.members.filter((member) => member.id !== id).flatMap((member) => member.peerURLs.map((url) => `${member.name}=${url}`)), ...urls.map((url) => `NAME=${url}`)];
-    ask({
-      title: t('startIt'),
-      isWide: true,
-      body: [
-        h('p', null, t('startHint')),
-        h('pre', { tabindex: 0 }, `netcd --name NAME --initial-cluster-state existing \\\n  --initial-cluster ${cluster.join(',')} \\\n  --listen-peer-urls ${urls.join(',')} --initial-advertise-peer-urls ${urls.join(',')} \\\n  --listen-client-urls http://ADDRESS:2379 --advertise-client-urls http://ADDRESS:2379`),
-      ],
-    });
+    const command = startCommand(status.cluster, id, urls);
+    ask({ title: t('startIt'), isWide: true, body: [h('p', null, t('startHint')), h('pre', { tabindex: 0 }, command)] });
   }
 
   function lead({ id, name }) {
@@ -153,7 +148,7 @@ export function membersView(page) {
       action: t('makeLeader'),
       body: consequences([t('makeLeaderMeans')]),
       act: async () => {
-        await moveLeader(id);
+        await moveLeader(id, status.cluster);
         tell(t('leadsNow', { name }));
         await status.refresh();
       },
@@ -197,7 +192,13 @@ const clockText = (ahead) => (Math.abs(ahead) < clockMaxMs / 2 ? t('inStep') : `
 
 const peerField = (value) => field(t('peerUrls'), textInput('urls', { required: true, value, placeholder: 'http://10.0.0.4:2380' }), t('peerUrlsHint'));
 
-const urlsIn = (data) => data.get('urls').split(',').map((url) => url.trim()).filter(Boolean);
+function urlsIn(data) {
+  const urls = data.get('urls').split(',').map((url) => url.trim()).filter(Boolean);
+  if (!urls.every((url) => /^(https?:\/\/[^/\s]+:\d+$|unixs?:)/.test(url))) {
+    throw new Error(t('peerUrlInvalid'));
+  }
+  return urls;
+}
 
 function makeCharts() {
   const perSecond = (value) => t('perSecond', { value: number(value, value < 10 ? 1 : 0) });

@@ -24,7 +24,7 @@ export class Banners {
     this.#feedState = feedState;
     whenReleased(this.below, () => update(this.element, [
       this.#describe(),
-      ...this.status.alarms.map((alarm) => h('a', { href: '#/v3/storage' }, describeAlarm(this.status, alarm))),
+      ...(this.status.alarms ?? []).map((alarm) => h('a', { href: '#/v3/storage' }, describeAlarm(this.status, alarm))),
     ].filter(Boolean).map((content) => h('div', { class: 'banner' }, content))));
   }
 
@@ -33,9 +33,9 @@ export class Banners {
     if (problem) {
       return problem instanceof NoAnswer ? t(problem.isSlow ? 'bannerSlow' : 'bannerUnreachable') : explain(problem);
     }
-    const { leader, reachable, quorum } = cluster ?? {};
+    const { leader, reachable, unknown, quorum } = cluster ?? {};
     const name = Object.entries({
-      bannerNoQuorum: leader === '' && reachable < quorum,
+      bannerNoQuorum: leader === '' && reachable + unknown < quorum,
       bannerNoLeader: leader === '',
       bannerSlow: isSlow || cluster?.isSlow,
       [user() ? 'bannerSome' : 'bannerLogin']: this.#feedState?.isLogin,

@@ -1,16 +1,19 @@
 // Logs in, once the cluster has accepted the password.
 import { checkPassword, isOn } from '../api/auth.js';
-import { logIn } from '../api/client.js';
 import { isAuthEnabled } from '../api/v3/auth.js';
 import { authenticate } from '../api/v3/gateway.js';
 import { ask, field, hint, notify, t, textInput, textOf } from '../parts/ui.js';
 import { passwordField } from '../users/user-forms.js';
 
-/** @param {string} api the one in view, whose users count if both have some @param {() => void} ondone */
-export function askForLogin(api, ondone) {
+/**
+ * @param {string} api the one in view, whose users count if both have some
+ * @param {(name: string, password: string) => unknown} onaccepted returns what the dialog's `act` does
+ */
+export function showLogin(api, onaccepted) {
   ask({
     title: t('logIn'),
     action: t('logIn'),
+    isLogin: true,
     body: [
       field(t('name'), textInput('name', { required: true, autocomplete: 'username' })),
       passwordField('password', t('password'), { required: true, autocomplete: 'current-password' }),
@@ -24,8 +27,7 @@ export function askForLogin(api, ondone) {
       } else if (!await checkPassword(name, password)) {
         notify(t('loginUnchecked', { user: name }));
       }
-      logIn(name, password);
-      ondone();
+      return onaccepted(name, password);
     },
   });
 }

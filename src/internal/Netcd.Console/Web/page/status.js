@@ -22,8 +22,8 @@ export class Status {
   isV3AuthOn = false;
   /** Changes when v3's users, roles or authentication may have. */
   v3AuthVersion = '';
-  /** @type {Alarm[]} */
-  alarms = [];
+  /** @type {Alarm[] | null} Null while they are unknown. */
+  alarms = null;
   #readAt = performance.now();
   #askedAt = 0;
   #fingerprint = '';
@@ -60,6 +60,7 @@ export class Status {
   async refresh() {
     await this.#running.get('cluster');
     await this.#once('cluster', () => this.#readCluster());
+    this.#running.get('access')?.then(() => { this.#fingerprint = ''; });
     this.#fingerprint = '';
     this.#once('access', () => this.#readAccess());
   }
@@ -113,7 +114,7 @@ export class Status {
       this.isV2AuthOn = await isOn().catch(() => false);
       this.handlers.onchange();
       const raised = flags.filter(({ flag }) => flag === 1).map(({ alarm }) => ({ alarm })); // A guest learns only their kinds.
-      this.alarms = flags.every(({ flag }) => flag === 0) ? [] : await listAlarms().catch(() => raised);
+      this.alarms = flags.every(({ flag }) => flag === 0) ? [] : await listAlarms().catch(() => (raised.length > 0 ? raised : null));
       this.#fingerprint = fingerprint;
       this.handlers.onchange();
     }

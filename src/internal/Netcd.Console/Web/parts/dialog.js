@@ -9,6 +9,15 @@ export const staysOpen = Symbol('stays open');
 /** Asks before typed text is dropped. */
 export const mayDiscard = (isChanged) => !isChanged || window.confirm(t('leaveUnsaved'));
 
+/** Asks for the login dialog, which `start.js` opens. */
+export const askForLogin = () => window.dispatchEvent(new Event('login'));
+
+/** The login button, for a failure that a login may mend. */
+export const offerLogin = (failure) => (failure.isLogin || ['guest', 'login'].includes(failure.kind))
+  && h('button', { type: 'button', class: 'primary', onclick: askForLogin }, t('logIn'));
+
+let dialogs = 0;
+
 // The second half of a double click, or a held Enter, must not confirm what the first has only just shown.
 window.addEventListener('click', (event) => event.detail > 1 && event.target.closest?.('dialog button') && stop(event), true);
 window.addEventListener('keydown', (event) => event.key === 'Enter' && event.repeat && !event.target.matches?.('textarea') && stop(event), true);
@@ -22,21 +31,25 @@ function stop(event) {
  * A dialog with a form. `act` gets the form's data and says with its result that all is done; what it throws is shown, and
  * the dialog stays open for another try. Escape asks before it drops any typed text, and Cancel before it drops a value.
  */
-export function ask({ title, body, action, act, isDangerous = false, isWide = false, onclose = () => {} }) {
+export function ask({ title, body, action, act, isDangerous = false, isWide = false, isLogin = false, onclose = () => {} }) {
+  const titleId = `dialog-title-${++dialogs}`;
   const problem = h('p', { class: 'problem', role: 'alert' });
   const submit = h('button', { type: 'submit', class: isDangerous ? 'danger' : 'primary' }, action);
   const form = h(
     'form', { method: 'dialog', onsubmit: send, oninput: ({ target }) => target.matches('textarea, [type="text"]') && target.classList.add('typed') },
-    h('h2', { id: 'dialog-title' }, readable(title)),
+    h('h2', { id: titleId }, readable(title)),
     h('div', { class: 'dialog-body' }, body),
     problem,
     h('div', { class: 'dialog-actions' },
       h('button', { type: 'button', onclick: () => leave('textarea.typed') }, t(act ? 'cancel' : 'close')),
       act && submit));
-  const dialog = h('dialog', { 'aria-labelledby': 'dialog-title', class: isWide && 'wide', oncancel: escape }, form);
+  const dialog = h('dialog', { 'aria-labelledby': titleId, class: isWide && 'wide', oncancel: escape }, form);
   dialog.addEventListener('keydown', (event) => event.key === 'Escape' && !event.isComposing && escape(event)); // A second cancel can't be prevented.
   dialog.addEventListener('close', () => {
     dialog.remove();
+    if (document.activeElement === document.body) { // What has opened it is gone.
+      document.querySelector('main').focus({ preventScroll: true });
+    }
     onclose();
   });
   document.body.append(dialog);
@@ -69,7 +82,7 @@ export function ask({ title, body, action, act, isDangerous = false, isWide = fa
         dialog.close();
       }
     } catch (failure) {
-      fill(problem, explain(failure));
+      fill(problem, explain(failure), ' ', !isLogin && offerLogin(failure));
     } finally {
       submit.disabled = false;
       if (dialog.open && !dialog.contains(document.activeElement)) {

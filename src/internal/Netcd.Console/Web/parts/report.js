@@ -1,29 +1,28 @@
 // A part of a view that is read again and again. While the member does not respond, it keeps its content and says how old that is.
 import { NoAnswer } from '../api/client.js';
 import { isV3Error } from '../api/v3/gateway.js';
-import { explain, h, problem, t, time } from './ui.js';
+import { explain, h, hint, problem, t, time } from './ui.js';
 import { update, whole } from './update.js';
-
-/** @import { Page } from './ui.js' */
 
 export class Report {
   #notice = h('p', { class: 'warning', role: 'status' });
-  #content = h('div', { class: 'stack' });
+  #content = h('div', { class: 'stack' }, hint(t('loading')));
   element = whole(h('div', { class: 'stack' }, this.#notice, this.#content));
   hasFailed = false;
   /** @type {Date | null} */
   #readAt = null;
   #reads = 0;
 
-  /** @param {Page} page @param {() => Promise<unknown>} read returns the content */
-  constructor(page, read) {
-    this.page = page;
+  /** @param {() => Promise<unknown>} read returns the content */
+  constructor(read) {
     this.read = read;
   }
 
   /** Reads another subject, for which the old content does not stand in. */
   open = () => {
     this.#readAt = null;
+    update(this.#notice);
+    update(this.#content, hint(t('loading')));
     return this.refresh();
   };
 
@@ -40,7 +39,7 @@ export class Report {
     this.hasFailed = error !== null;
     if (!staleSince) {
       this.#readAt = error ? null : new Date();
-      update(this.#content, error ? problem(this.page, error) : content);
+      update(this.#content, error ? problem(error) : content);
     }
   };
 }

@@ -1,13 +1,12 @@
 // Gives the views the shared parts of the page, with types, and the elements that several of them use.
 import { explain, now } from '../api/client.js';
 import { formatKey } from '../api/bytes.js';
-import { isV3Error } from '../api/v3/gateway.js';
 import * as dialog from './dialog.js';
 import * as element from './element.js';
 import { VirtualList } from './virtual-list.js';
 import { dateAndTime, duration, t } from './words.js';
 
-export { checkName, mayDiscard, nameToType, staysOpen, tell as notify } from './dialog.js';
+export { askForLogin, checkName, mayDiscard, nameToType, offerLogin, staysOpen, tell as notify } from './dialog.js';
 export { fill, preview, readable } from './element.js';
 export { bytes, duration, number, t, time } from './words.js';
 export { explain };
@@ -18,7 +17,6 @@ export { explain };
  * @typedef {object} Page What all views share.
  * @property {import('../v3/session.js').V3Session} v3
  * @property {import('../page/status.js').Status} status
- * @property {() => void} askForLogin
  * @property {() => void} drawSoon draws the view at the next frame
  * @property {() => void} restart drops all that was read, and opens the view again
  */
@@ -49,7 +47,7 @@ export const field = /** @type {any} */ (dialog.field);
 
 /**
  * @type {(options: { title: string, action?: string, body: unknown, act?: (data: FormData) => Promise<unknown>, isDangerous?: boolean,
- *   isWide?: boolean, onclose?: () => void }) => { dialog: HTMLDialogElement, submit: HTMLButtonElement }}
+ *   isWide?: boolean, isLogin?: boolean, onclose?: () => void }) => { dialog: HTMLDialogElement, submit: HTMLButtonElement }}
  */
 export const ask = /** @type {any} */ (dialog.ask);
 
@@ -109,10 +107,10 @@ export function saveFile(name, content) {
   setTimeout(() => URL.revokeObjectURL(url), 60_000);
 }
 
-/** Shows an error, with the login button if that may help. @param {Page} page @param {any} error */
-export const problem = (page, error) => [
+/** Shows an error, with the login button if that may help. @param {any} error */
+export const problem = (error) => [
   h('p', { class: 'problem', role: 'alert' }, explain(error)),
-  (isV3Error(error, 'guest', 'login') || error.isLogin) && h('div', { class: 'actions' }, button(t('logIn'), page.askForLogin, 'primary')),
+  dialog.offerLogin(error) && h('div', { class: 'actions' }, dialog.offerLogin(error)),
 ];
 
 /** @param {string} label @param {string[]} columns @param {unknown[][]} rows the first cell names its row */

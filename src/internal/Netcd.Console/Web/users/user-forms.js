@@ -14,7 +14,11 @@ export const rootPasswordFields = (exists) =>
 /** The fields of a user's name and password. @param {string | undefined} user undefined for a new one */
 export function userFields(user) {
   const again = Object.assign(repetition(), { hidden: user !== 'root' });
-  const name = textInput('name', { required: true, oninput: () => { again.hidden = name.value !== 'root'; } });
+  const name = textInput('name', { required: true });
+  name.addEventListener('input', () => {
+    again.hidden = name.value !== 'root';
+    name.setCustomValidity(name.value === name.value.trim() ? '' : t('nameHasBlank'));
+  });
   return [
     !user && field(t('name'), name),
     passwordField('password', t(user ? 'newPassword' : 'password'), { required: !user }, user && t('passwordStays')),

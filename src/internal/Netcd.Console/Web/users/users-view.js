@@ -7,7 +7,7 @@ import { askToDestroy, surveyByListing } from '../parts/destroy-dialog.js';
 import { ask, field, tell } from '../parts/dialog.js';
 import { h, named, readable } from '../parts/element.js';
 import { Report } from '../parts/report.js';
-import { button, consequences, textInput } from '../parts/ui.js';
+import { askForLogin, button, consequences, textInput } from '../parts/ui.js';
 import { update, whole } from '../parts/update.js';
 import { t } from '../parts/words.js';
 import { permits } from './permission.js';
@@ -20,7 +20,7 @@ export function usersView(page) {
   let [enabled, users, roles] = [false, [], []];
   let [isV3Open, isClosedByV3] = [false, false];
   const check = question();
-  const report = new Report(page, read);
+  const report = new Report(read);
   const { refresh } = report;
   return { element: h('section', { class: 'users' }, report.element), open: report.open, refresh };
 
@@ -30,7 +30,7 @@ export function usersView(page) {
     isClosedByV3 = !enabled && await isAuthEnabled() && await isClosedToGuests();
     const found = await Promise.all([readUsers(), readRoles()]).catch(closed);
     if (!found) {
-      return [state(), h('p', { class: 'problem', role: 'alert' }, t('onlyRoot')), h('div', { class: 'actions' }, button(t('logIn'), page.askForLogin, 'primary'))];
+      return [state(), h('p', { class: 'problem', role: 'alert' }, t('onlyRoot')), h('div', { class: 'actions' }, button(t('logIn'), askForLogin, 'primary'))];
     }
     [users, roles] = found;
     check.refresh();

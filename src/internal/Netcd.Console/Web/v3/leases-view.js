@@ -10,7 +10,7 @@ import { button, countdown, duration, facts, h, hint, keyLabel, notify, number, 
 import { addressOf, currentTarget, navigate } from './address.js';
 
 /** @import { Lease } from '../api/v3/leases.js' */
-/** @import { Page, View } from '../parts/ui.js' */
+/** @import { View } from '../parts/ui.js' */
 
 const leasesPerPage = 20;
 const [keysPerRow, keysPerPage] = [3, 500];
@@ -19,11 +19,11 @@ const keyLink = (/** @type {string} */ key) => h('a', { href: addressOf('keys', 
 
 const expiryOf = (/** @type {Lease} */ { ttl }) => countdown(now() + 1000 * ttl);
 
-/** @param {Page} page @returns {View} */
-export function leasesView(page) {
+/** @returns {View} */
+export function leasesView() {
   let [offset, keysShown] = [0, keysPerPage];
   const lookup = textInput('lease', { type: 'search', 'aria-label': t('findLease'), placeholder: t('findLease') });
-  const report = new Report(page, read);
+  const report = new Report(read);
   const element = h('section', { class: 'report' },
     h('form', { class: 'toolbar', onsubmit: find }, h('h2', null, t('leases')), lookup), report.element);
   return { element, open, refresh: report.refresh };

@@ -3,7 +3,7 @@ import { readScope } from '../api/v3/auth.js';
 import { isV3Error } from '../api/v3/gateway.js';
 import { WatchFeed } from '../api/v3/watch.js';
 import { ChangeLog } from '../live/change-log.js';
-import { summarize } from '../values/value-text.js';
+import { summaryOf } from '../values/value-text.js';
 
 /** @import { KeyRange } from '../api/bytes.js' */
 /** @import { WatchEvent } from '../api/v3/watch.js' */
@@ -123,7 +123,7 @@ export class V3Session {
   #record(event) {
     const { isDelete, kv } = event;
     const action = isDelete ? 'delete' : kv.version === 1 ? 'create' : 'update';
-    this.log.add({ revision: kv.modRevision, key: kv.key, action, text: summarize(kv.value) });
+    this.log.add({ revision: kv.modRevision, key: kv.key, action, text: summaryOf(kv.value) });
     this.listener?.onevent(event);
     this.onchange();
   }

@@ -8,7 +8,7 @@ import { storageView } from './storage/storage-view.js';
 import { v3UsersView } from './users/users-view.js';
 
 /** A deleted key opens as it was just before. @param {import('../parts/ui.js').Page} page */
-const v3LiveView = (page) => changesView(page, page.v3.log, () => page.v3.connect(),
+const v3LiveView = (page) => changesView(page.v3.log, () => page.v3.connect(),
   ({ key, action, revision }) => navigate('keys', { key, revision: action === 'delete' ? revision - 1 : 0 }));
 
 export const v3Views = {

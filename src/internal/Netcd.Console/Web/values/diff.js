@@ -15,12 +15,13 @@ export function diffTable(titles, left, right) {
   if (left === right) {
     return hint(t('sameValue'));
   }
-  if (![left, right].some((value) => isObject(value) || isEncrypted(value))) {
-    return compareLines(titles, [toLines(left), toLines(right)], t('onlyFormatting'));
+  const texts = [left, right].map(toLines);
+  if (texts[0] === texts[1] || ![left, right].some((value) => isObject(value) || isEncrypted(value))) {
+    return compareLines(titles, texts, t('onlyFormatting'));
   }
   const table = h('div', null, hint(t('loading')));
   compareObjects(left, right).then(
-    ([before, after]) => fill(table, compareLines(titles, [before ?? toLines(left), after ?? toLines(right)], t('onlyManagedFields'))),
+    ([before, after]) => fill(table, compareLines(titles, [before ?? texts[0], after ?? texts[1]], t('onlyManagedFields'))),
     (error) => fill(table, h('p', { class: 'problem' }, explain(error))));
   return table;
 }

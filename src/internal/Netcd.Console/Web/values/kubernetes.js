@@ -14,7 +14,8 @@ export const isEncrypted = (value) => value.startsWith('k8s:enc:');
 export const isCbor = (value) => value.startsWith('\xd9\xd9\xf7');
 
 /** Whether it is meant as an object, even if it is damaged. @param {Bytes} value */
-export const isObject = (value) => value.startsWith(magic) || isCbor(value) || /^\{"(kind|apiVersion)":"/.test(value.slice(0, 16))
+export const isObject = (value) => value.startsWith(magic) || isCbor(value)
+  || (/^\{"(kind|apiVersion)":"/.test(value.slice(0, 16)) && value.includes('"kind":"') && value.includes('"apiVersion":"'))
   || identify(value) !== null;
 
 /** Returns an object as kubectl prints it, or null for another value. @param {Bytes} value @param {number} revision */

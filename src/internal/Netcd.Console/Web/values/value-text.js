@@ -11,13 +11,16 @@ const summaryLengthMax = 120;
 /** Returns null for a binary value: one that is not UTF-8, or has a zero byte. @param {Bytes} value */
 export const asText = (value) => (value.includes('\0') ? null : decodeUtf8(value));
 
-/** Returns one short line for a list. It does not keep a long value alive. @param {Bytes} value @returns {string} */
-export function summarize(value) {
-  const object = identify(value);
-  const text = object ? `${object.kind} ${object.name}`
-    : isEncrypted(value) ? t('encryptedObject') : isCbor(value) ? t('cborObject')
-      : asText(value) ?? t('binaryValue', { size: bytes(value.length) });
-  return [...text.slice(0, summaryLengthMax)].join('');
+/** Returns one short line for a list. @param {Bytes} value */
+export const summarize = (value) => summaryOf(value)();
+
+/** The same, in the language of the time when it is shown. It does not keep a long value alive. @param {Bytes} value */
+export function summaryOf(value) {
+  const [object, { length }] = [identify(value), value];
+  const name = isEncrypted(value) ? 'encryptedObject' : isCbor(value) ? 'cborObject' : null;
+  const text = object ? `${object.kind} ${object.name}` : name ? null : asText(value);
+  const start = text && [...text.slice(0, summaryLengthMax)].join('');
+  return () => start ?? t(name ?? 'binaryValue', { size: bytes(length) });
 }
 
 /** Returns the value as lines that compare well. @param {Bytes} value @returns {string} */

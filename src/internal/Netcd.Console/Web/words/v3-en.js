@@ -13,6 +13,7 @@ export default {
   v3Error_timeout: 'The request timed out, or there is no leader. A write may still be applied: check before you retry.',
   v3Error_readTimeout: 'The request timed out, or there is no leader.',
   v3Error_notServed: 'This member does not serve v3 as JSON. See --enable-v3 and --enable-grpc-gateway.',
+  v3Error_commonName: 'With authentication on, etcd refuses the proxy\'s certificate. Give it one without a common name.',
 
   // Keys
   key: 'Key',
@@ -25,6 +26,7 @@ export default {
   v3SearchHint: 'any part of a key',
   searchDone: ['{n} match in {keys} keys', '{n} matches in {keys} keys'],
   searchSoFar: ['{n} match in the first {keys} keys', '{n} matches in the first {keys} keys'],
+  historyOf: 'Look for a deleted key {key}',
   limitedScope: 'Only the keys that {user} may read',
   noReadableKeys: 'There is no v3 key that {user} may read.',
   v3Empty: 'There are no v3 keys yet. Create one with New key, or from a terminal:',
@@ -164,6 +166,9 @@ export default {
   noSpaceAdvice: 'Puts and new leases fail. Delete keys and compact, or raise --quota-backend-bytes. Then disarm the alarm.',
   corruptAdvice: 'Members have different data, and writes fail. Replace the faulty member, then disarm the alarm.',
   disarm: 'Disarm',
+  defragmentsFirst: 'Any etcd members are defragmented first, one at a time. Each serves no request while that lasts.',
+  defragmenting: 'Defragmenting {name} …',
+  defragmentFailed: 'The alarm stays, since {name} was not defragmented. {reason}',
   compact: 'Compact',
   compactMeans: 'Discards the history before this revision for ever. Current values stay. Watchers that lag further must start again.',
   currentIs: 'The current revision is {revision}.',

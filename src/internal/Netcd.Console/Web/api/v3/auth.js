@@ -61,7 +61,7 @@ export const revokePermission = (role, { key, rangeEnd }) => write('auth/role/re
 export async function isAuthEnabled() {
   const self = await request('GET', 'netcd/members', {}).then(({ body }) => body.self, () => null);
   return self ? self.v3Auth === true : callAsGuest('kv/range', { key: btoa(firstKey), count_only: true })
-    .then(() => false, (error) => isV3Error(error, 'guest', 'denied'));
+    .then(() => false, (error) => isV3Error(error, 'guest', 'denied', 'commonName'));
 }
 
 /** @param {boolean} isEnabled */

@@ -16,6 +16,7 @@ const errorKinds = Object.entries({
   noLease: /requested lease not found/,
   learner: /not supported for learner/,
   timeout: /request timed out(?!, leader transfer)|no leader/,
+  commonName: /^CommonName of client/,
   notServed: /^(404 page )?not found$/i,
 });
 
@@ -25,8 +26,14 @@ export class V3Error extends Error {
   constructor(text, isWrite = false) {
     const kind = errorKinds.find(([, pattern]) => pattern.test(text))?.[0] ?? 'other';
     const name = kind === 'denied' && !user() ? 'guest' : kind === 'timeout' && !isWrite ? 'readTimeout' : kind;
-    super(kind === 'other' ? explainRefusal(text) : t(`v3Error_${name}`, { user: user() }));
+    super();
     this.kind = kind;
+    this.describe = () => (kind === 'other' ? explainRefusal(text) : t(`v3Error_${name}`, { user: user() }));
+  }
+
+  /** A refusal is kept, so it may outlast a change of the language. */
+  get message() {
+    return this.describe();
   }
 }
 

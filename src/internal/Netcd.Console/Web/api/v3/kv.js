@@ -74,9 +74,9 @@ export async function putIfUnchanged(key, value, modRevision, lease = null) {
 }
 
 /** Reads keys in one request. A key that does not exist is null. @param {Bytes[]} keys @returns {Promise<(KeyValue | null)[]>} */
-export async function getAll(keys) {
+export async function getAll(keys, revision = 0) {
   /** @type {{ responses: any[] }} */
-  const { responses } = await call('kv/txn', { success: keys.map((key) => ({ request_range: { key: btoa(key) } })) });
+  const { responses } = await call('kv/txn', { success: keys.map((key) => ({ request_range: { key: btoa(key), revision } })) });
   return responses.map(({ response_range: { kvs } }) => (kvs ? parseKeyValue(kvs[0]) : null));
 }
 
@@ -94,18 +94,30 @@ export async function writeAllIfUnchanged(puts, deletes) {
   return (await write('kv/txn', { compare, success })).succeeded === true;
 }
 
-/** Returns false if the key has changed. @param {{ key: Bytes, modRevision: number }} version */
-export const deleteIfUnchanged = ({ key, modRevision }) => deleteIf(isAt(key, modRevision), { key: btoa(key) });
+/** @param {Bytes} key */
+export const deleteKey = (key) => write('kv/deleterange', { key: btoa(key) });
 
-/** Returns false if a key with the prefix was written after the revision. @param {Bytes} prefix @param {number} revision */
-export function deletePrefixIfUnchanged(prefix, revision) {
+/** Returns false if the prefix has a key that it did not have at the revision. @param {Bytes} prefix @param {number} revision */
+export async function deletePrefixUnlessGrown(prefix, revision) {
   const keys = encodeRange(prefixRange(prefix));
-  return deleteIf({ ...keys, target: 'MOD', result: 'LESS', mod_revision: revision + 1 }, keys);
+  for (let [checked, tries] = [revision, 0]; tries < 3; tries++) {
+    const { succeeded, header, responses } = await write('kv/txn', {
+      compare: [{ ...keys, target: 'CREATE', result: 'LESS', create_revision: checked + 1 }],
+      success: [{ request_delete_range: keys }],
+      failure: [{ request_range: { ...keys, min_create_revision: checked + 1, keys_only: true, limit: 100 } }],
+    });
+    if (succeeded) {
+      return true;
+    }
+    // A lock or a registration is created again and again under one name.
+    const { kvs, more } = responses[0].response_range;
+    if (more || (await getAll(kvs.map((/** @type {any} */ { key }) => atob(key)), revision).catch(() => [null])).includes(null)) {
+      break;
+    }
+    checked = Number(header.revision);
+  }
+  return false;
 }
-
-/** @param {object} compare @param {object} keys */
-const deleteIf = async (compare, keys) =>
-  (await write('kv/txn', { compare: [compare], success: [{ request_delete_range: keys }] })).succeeded === true;
 
 /** @param {Bytes} key @param {number} modRevision */
 const isAt = (key, modRevision) => ({ key: btoa(key), target: 'MOD', result: 'EQUAL', mod_revision: modRevision });

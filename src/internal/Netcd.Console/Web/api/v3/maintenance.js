@@ -1,4 +1,4 @@
-// Reads the size, quota and alarms of the v3 store, and compacts it.
+// Reads the size, quota and alarms of the v3 store, and compacts and defragments it.
 import { readMetrics } from '../cluster.js';
 import { call, isV3Error, write } from './gateway.js';
 
@@ -34,5 +34,8 @@ export const listAlarms = async () => (await call('maintenance/alarm', { action:
 /** @param {Alarm} alarm */
 export const disarm = (alarm) => write('maintenance/alarm', { action: 'DEACTIVATE', ...alarm });
 
-/** @param {number} revision */
-export const compact = (revision) => write('kv/compaction', { revision });
+/** Waits until the space is free, so that a defragmentation can follow. @param {number} revision */
+export const compact = (revision) => call('kv/compaction', { revision, physical: true }, { isWrite: true, waitsForEver: true });
+
+/** @param {string} id of a member, which serves no request meanwhile @param {AbortSignal} signal */
+export const defragment = (id, signal) => call(`maintenance/defragment?member=${id}`, {}, { isWrite: true, waitsForEver: true, signal });

@@ -22,9 +22,12 @@ export const addV3Member = async (peerURLs) => ({ body: parseMember((await write
 /** @param {string} id @param {string[]} peerURLs */
 export const updateV3Member = (id, peerURLs) => write('cluster/member/update', { ID: toDecimal(id), peerURLs });
 
-/** A netcd follower passes it on to its leader. @param {string} id */
-export const moveLeader = (id) =>
-  call('maintenance/transfer-leadership', { targetID: toDecimal(id) }, { isWrite: true, metadata: { 'netcd-forward': 'true' } });
+/**
+ * A netcd follower passes it on to its leader. An etcd member must be the leader.
+ * @param {string} id @param {{ isNetcd: boolean, leader: string }} cluster
+ */
+export const moveLeader = (id, { isNetcd, leader }) => call(`maintenance/transfer-leadership${isNetcd ? '' : `?member=${leader}`}`,
+  { targetID: toDecimal(id) }, { isWrite: true, metadata: { 'netcd-forward': 'true' } });
 
 /** @param {string} id */
 export const removeV3Member = (id) => write('cluster/member/remove', { ID: toDecimal(id) });

@@ -43,6 +43,7 @@ export class KeyPane {
     this.scope = scope;
     this.key = key;
     this.revision = revision;
+    update(element, this.#head(), hint(t('loading')));
     this.reload();
   }
 
@@ -89,7 +90,7 @@ export class KeyPane {
     } catch (error) {
       this.#hasFailed = true;
       if (!this.#editor) {
-        update(this.element, this.#head(), problem(this.page, error));
+        update(this.element, this.#head(), problem(error));
       }
     }
   }
@@ -134,7 +135,7 @@ export class KeyPane {
         lease && [t('lease'), isAtLearner() ? lease : h('a', { href: addressOf('leases', { lease }) }, lease)],
       ]),
       h('div', { class: 'actions' }, this.revision !== 0 ? restoreButton(kv) : [
-        button(t('edit'), () => this.#edit(kv), 'primary writes'), keyActions(v3Store(this.scope), { key: kv.key, isFolder: false }, kv),
+        button(t('edit'), () => this.#edit(kv), 'primary writes'), keyActions(v3Store(this.scope), { key: kv.key, isFolder: false }),
       ]),
       isEncrypted(kv.value) && hint(t('encryptedObject')),
       hasSigns(asText(kv.value)?.replaceAll('\r\n', '\n') ?? '') && hint(t('hasSigns')),

@@ -24,15 +24,21 @@ export class KeySearch {
   constructor(scope, revision, text, onchange) {
     this.scope = scope;
     this.revision = revision;
+    this.key = parseKey(text.trim());
     this.isMatch = findsIn(text);
     this.onchange = onchange;
     // Start with the keys that begin with the text: they need no scan.
-    const [all, prefix] = [prefixRange(''), prefixRange(parseKey(text.trim()))];
+    const [all, prefix] = [prefixRange(''), prefixRange(this.key)];
     this.#remaining = [prefix, { from: all.from, end: prefix.from }, { from: prefix.end, end: all.end }];
   }
 
   get isComplete() {
     return this.#remaining.length === 0;
+  }
+
+  /** Whether no key has the text as its whole name. It would be the first of the first page. */
+  get lacksKey() {
+    return (this.isComplete || this.scannedKeys > 0) && !this.#matches.has(this.key);
   }
 
   /** Scans the next page. */

@@ -1,12 +1,12 @@
 // The v3 keys: the tree or a search on one side, and the chosen key or prefix on the other.
 import { user } from '../../api/client.js';
-import { isAllKeys } from '../../api/bytes.js';
+import { formatKey, isAllKeys } from '../../api/bytes.js';
 import { mayBeOld, readHeader } from '../../api/v3/range.js';
 import { askToCreate } from '../../editing/key-dialogs.js';
 import { v3Store } from '../../editing/v3-store.js';
 import { update } from '../../parts/update.js';
-import { currentTarget, navigate } from '../address.js';
-import { button, fill, h, number, problem, t, textInput } from '../../parts/ui.js';
+import { addressOf, currentTarget, navigate } from '../address.js';
+import { button, fill, h, hint, number, problem, t, textInput } from '../../parts/ui.js';
 import { KeyList } from './key-list.js';
 import { KeyPane } from './key-pane.js';
 import { KeySearch } from './key-search.js';
@@ -30,15 +30,16 @@ export function v3KeysView(page) {
     type: 'search', placeholder: t('v3SearchHint'), 'aria-label': t('v3Search'), oninput: searchSoon, onkeydown: enterList,
   });
   const status = h('p', { class: 'hint', role: 'status' });
+  const deleted = h('a', { class: 'deleted', hidden: true });
   const pastNotice = h('div', { class: 'warning toolbar', hidden: true });
   const oldNotice = h('p', { class: 'warning', role: 'status', hidden: true }, t('keysMayBeOld'));
   const create = button(t('new'), () => askToCreate(v3Store([]), target.prefix || target.key.replace(/[^/]*$/, '')), 'writes');
-  const paneBox = h('div', { class: 'pane' });
+  const paneBox = h('div', { class: 'pane' }, hint(t('loading')));
   const element = h('section', { class: 'keys' },
     h('div', { class: 'side' },
       h('div', { class: 'toolbar' },
         searchInput, button(t('chooseRevision'), () => askForRevision(target, list.tree?.scope ?? [])), create),
-      oldNotice, pastNotice, status, list.list.element),
+      oldNotice, pastNotice, status, deleted, list.list.element),
     paneBox);
 
   page.v3.listener = {
@@ -84,7 +85,7 @@ export function v3KeysView(page) {
         pane?.close();
         const content = h('div', { class: 'pane-content' }); // A response for an earlier pane then changes nothing visible.
         fill(paneBox, content);
-        pane = key ? new KeyPane(page, content, scope, key, revision) : new PrefixPane(page, content, scope, prefix, revision);
+        pane = key ? new KeyPane(page, content, scope, key, revision) : new PrefixPane(content, scope, prefix, revision);
       }
       if (key || prefix) {
         const node = await tree.reveal(key || prefix, !key, () => own === generation);
@@ -101,7 +102,7 @@ export function v3KeysView(page) {
       if (own === generation && !keepsPane) {
         pane?.close();
         pane = null;
-        update(paneBox, problem(page, error));
+        update(paneBox, problem(error));
       }
     }
     page.drawSoon();
@@ -128,6 +129,9 @@ export function v3KeysView(page) {
       ? t(found.isComplete ? 'searchDone' : 'searchSoFar', { n: found.root.children.length, keys: number(found.scannedKeys) })
       : isLimited ? t('limitedScope', { user: user() }) : '';
     update(status, text || null);
+    deleted.hidden = !found?.lacksKey;
+    deleted.href = addressOf('keys', { key: found?.key, revision: target.revision });
+    update(deleted, found && t('historyOf', { key: formatKey(found.key) }));
   }
 
   async function refresh() {

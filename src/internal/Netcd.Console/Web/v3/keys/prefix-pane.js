@@ -13,19 +13,18 @@ import { askToUndo } from './undo-dialog.js';
 
 /** @import { Bytes, KeyRange } from '../../api/bytes.js' */
 /** @import { WatchEvent } from '../../api/v3/watch.js' */
-/** @import { Page } from '../../parts/ui.js' */
 
 const refreshDelayMs = 500;
 
 export class PrefixPane {
   #timer = 0;
 
-  /** @param {Page} page @param {HTMLElement} element @param {KeyRange[]} scope @param {Bytes} prefix @param {number} revision */
-  constructor(page, element, scope, prefix, revision) {
+  /** @param {HTMLElement} element @param {KeyRange[]} scope @param {Bytes} prefix @param {number} revision */
+  constructor(element, scope, prefix, revision) {
     this.scope = scope;
     this.prefix = prefix;
     this.revision = revision;
-    this.report = new Report(page, () => this.#read());
+    this.report = new Report(() => this.#read());
     fill(element, prefix !== '' && backToTree(revision), breadcrumbs('keys', prefix, revision), this.report.element);
     this.reload();
   }
@@ -64,7 +63,7 @@ export class PrefixPane {
         : [
           button(t('createTitle'), () => askToCreate(store, prefix), 'primary writes'),
           button(t('import'), () => askToImport(store, prefix), 'writes'),
-          counted.count > 0 && (prefix === '' ? exportButton : keyActions(store, source, null)),
+          counted.count > 0 && (prefix === '' ? exportButton : keyActions(store, source)),
           scope.length > 0 && button(t('goBack'), () => askToUndo(scope, prefix, 0), 'writes'),
           counted.count > 0 && h('a', { href: addressOf('storage', { prefix }) }, t('whatFillsIt')),
         ]),

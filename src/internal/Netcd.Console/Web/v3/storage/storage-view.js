@@ -1,10 +1,11 @@
 // Shows the quota, the alarms and the compaction of the v3 store, and what fills it.
-import { compact, disarm, readStatus } from '../../api/v3/maintenance.js';
+import { compact, readStatus } from '../../api/v3/maintenance.js';
 import { describeAlarm } from '../../page/banners.js';
 import { Report } from '../../parts/report.js';
-import { update } from '../../parts/update.js';
+import { update, whole } from '../../parts/update.js';
 import { currentTarget, parseRevision } from '../address.js';
-import { ask, button, bytes, facts, field, h, hint, notify, number, t, textInput, textOf } from '../../parts/ui.js';
+import { ask, button, bytes, facts, field, fill, h, hint, notify, number, t, textInput, textOf } from '../../parts/ui.js';
+import { adviceFor, askToDisarm } from './disarm-dialog.js';
 import { LargestPanel, quotaWarning } from './largest-panel.js';
 import { askForSnapshot } from './snapshot-dialog.js';
 import { UsagePanel } from './usage-panel.js';
@@ -15,20 +16,31 @@ import { UsagePanel } from './usage-panel.js';
 /** A smaller store is analyzed without asking. */
 const analyzedAtOnceBytes = 20_000_000;
 
+/** An analysis is replaced when the store's size has changed by this share. */
+const outdatingShare = 0.1;
+
 /** @param {Page} page @returns {View} */
 export function storageView(page) {
   /** @type {StoreStatus | null} */
   let store = null;
-  let largestRound = 0;
+  let [largestRound, analyzedSize] = [0, 0];
   const alarms = h('div', { class: 'stack' });
-  const state = new Report(page, read);
+  const alarmCount = whole(h('span'));
+  const state = new Report(read);
   const largest = new LargestPanel();
   const usage = new UsagePanel(page);
   const element = h('section', { class: 'report' }, alarms, largest.warnings, state.element, largest.element, usage.element);
-  return { element, open, refresh, close, onstatus: () => update(alarms, page.status.alarms.map(drawAlarm)) };
+  return { element, open, refresh, close, onstatus };
+
+  function onstatus() {
+    const raised = page.status.alarms;
+    update(alarms, raised?.map(drawAlarm));
+    update(alarmCount, !raised ? t('unknown') : raised.length === 0 ? t('none') : number(raised.length));
+  }
 
   async function open() {
     close();
+    fill(usage.element);
     await state.open();
     analyze();
   }
@@ -36,7 +48,8 @@ export function storageView(page) {
   async function refresh() {
     const hadFailed = state.hasFailed || (usage.hasFailed && largestRound !== page.status.round);
     await state.refresh();
-    if (hadFailed && !state.hasFailed) {
+    const isOutdated = !usage.isRunning && Math.abs((store?.size ?? 0) - analyzedSize) > outdatingShare * analyzedSize;
+    if ((hadFailed || isOutdated) && !state.hasFailed) {
       analyze();
     } else if (largestRound !== page.status.round) {
       largestRound = page.status.round;
@@ -51,7 +64,7 @@ export function storageView(page) {
 
   function analyze() {
     if (store && !state.hasFailed && element.isConnected) {
-      largestRound = page.status.round;
+      [largestRound, analyzedSize] = [page.status.round, store.size ?? 0];
       largest.show();
       usage.show(currentTarget().prefix, (store.size ?? Infinity) < analyzedAtOnceBytes);
     }
@@ -60,19 +73,15 @@ export function storageView(page) {
   async function read() {
     currentTarget(); // Rejects an invalid address.
     store = await readStatus();
-    return [drawQuota(store), drawRevisions(store, page.status.alarms)];
+    return [drawQuota(store), drawRevisions(store)];
   }
 
   /** @param {Alarm} alarm */
   function drawAlarm(alarm) {
     const title = describeAlarm(page.status, alarm);
-    const advice = t(alarm.alarm === 'NOSPACE' ? 'noSpaceAdvice' : 'corruptAdvice');
-    const askToDisarm = () => ask({
-      title, action: t('disarm'), isDangerous: true, body: h('p', null, advice), act: () => disarm(alarm).then(() => page.status.refresh()),
-    });
     return h('div', { class: 'quorum bad', 'data-key': title },
-      h('div', null, h('p', { class: 'large-text' }, title), h('p', null, advice)),
-      alarm.memberID && button(t('disarm'), askToDisarm, 'writes'));
+      h('div', null, h('p', { class: 'large-text' }, title), h('p', null, adviceFor(alarm))),
+      alarm.memberID && button(t('disarm'), () => askToDisarm(page.status, alarm), 'writes'));
   }
 
   /** @param {StoreStatus} status */
@@ -87,13 +96,13 @@ export function storageView(page) {
         h('progress', { max: quota, value: size, 'aria-label': t('quota') })));
   }
 
-  /** @param {StoreStatus} status @param {Alarm[]} alarms */
-  function drawRevisions({ revision, compacted }, alarms) {
+  /** @param {StoreStatus} status */
+  function drawRevisions({ revision, compacted }) {
     return h('div', { class: 'toolbar spread' },
       facts([
         [t('currentRevision'), revision === null ? t('unknown') : number(revision)],
         [t('compactedRevision'), compacted === null ? t('unknown') : compacted === 0 ? t('none') : number(compacted)],
-        [t('alarms'), alarms.length === 0 ? t('none') : number(alarms.length)],
+        [t('alarms'), alarmCount],
       ]),
       h('div', { class: 'actions' },
         button(t('snapshotTitle'), askForSnapshot),
@@ -114,7 +123,8 @@ export function storageView(page) {
         const revision = parseRevision(textOf(data, 'revision'));
         await compact(revision);
         notify(t('compactedTo', { revision }));
-        await open();
+        await state.refresh();
+        analyze();
       },
     });
   }

@@ -14,6 +14,7 @@ const rowsMax = 50;
 export class UsagePanel {
   element = h('div', { class: 'stack usage' });
   hasFailed = false;
+  isRunning = false;
   #running = new AbortController();
 
   /** @param {Page} page */
@@ -36,7 +37,7 @@ export class UsagePanel {
   }
 
   stop() {
-    this.hasFailed = false;
+    this.hasFailed = this.isRunning = false;
     this.#running.abort();
   }
 
@@ -44,6 +45,7 @@ export class UsagePanel {
   async #analyze(prefix, content) {
     this.stop();
     const { signal } = this.#running = new AbortController();
+    this.isRunning = true;
     const progress = hint(t('loading'));
     fill(content, h('div', { class: 'toolbar' }, progress, button(t('cancel'), () => this.show(prefix, false))));
     try {
@@ -55,8 +57,10 @@ export class UsagePanel {
     } catch (error) {
       if (!signal.aborted) {
         this.hasFailed = true;
-        fill(content, problem(this.page, error));
+        fill(content, problem(error));
       }
+    } finally {
+      this.isRunning &&= signal.aborted; // A later analysis may have begun.
     }
   }
 }

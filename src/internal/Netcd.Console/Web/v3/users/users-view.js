@@ -15,7 +15,7 @@ import {
 /** @param {Page} page @returns {View} */
 export function v3UsersView(page) {
   /** @type {Report} */
-  const report = new Report(page, read);
+  const report = new Report(read);
   const { refresh } = report;
   let version = '';
   return {

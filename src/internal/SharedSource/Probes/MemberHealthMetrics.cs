@@ -1,10 +1,6 @@
-using System.Globalization;
-using Netcd.Client.V3.Messages;
-using Netcd.SharedSource;
+namespace Netcd.SharedSource.Probes;
 
-namespace Netcd.Ctl.Tools.Diagnosis;
-
-/// <summary>The values that <c>doctor</c> and <c>top</c> read from a member's metrics. Each is null if it is not exported.</summary>
+/// <summary>What <c>doctor</c>, <c>top</c> and the console read from a member's metrics. Each is null if it is not exported.</summary>
 internal sealed record MemberHealthMetrics
 {
     /// <summary>The ID of the member that has sent them.</summary>
@@ -165,13 +161,13 @@ internal sealed record MemberHealthMetrics
     public IReadOnlyList<(string Prefix, string Unit, double Used, double Limit)> PrefixQuotas { get; private init; } = [];
 
     /// <summary>Returns the few values that gRPC reports.</summary>
-    public static MemberHealthMetrics Of(StatusResponse? status) => status is null ? new() : new()
+    public static MemberHealthMetrics Of(ulong id, ulong leader, bool isLearner, long v3Bytes) => new()
     {
-        MemberId = status.Header.MemberId.ToString("x", CultureInfo.InvariantCulture),
-        HasLeader = status.Leader != 0,
-        IsLeader = status.Leader == status.Header.MemberId,
-        IsLearner = status.IsLearner,
-        V3Bytes = status.DbSize,
+        MemberId = $"{id:x}",
+        HasLeader = leader != 0,
+        IsLeader = leader == id,
+        IsLearner = isLearner,
+        V3Bytes = v3Bytes,
     };
 
     /// <param name="text">Text in the Prometheus format; empty if the metrics are served only on another port.</param>

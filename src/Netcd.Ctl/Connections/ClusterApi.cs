@@ -30,17 +30,22 @@ internal static class ClusterApi
     public static async Task<EtcdApi> FindAsync(Invocation call, CommandSubject subject, string key) =>
         await TryFindAsync(call, subject, key) ?? throw Unclear();
 
-    /// <summary>Asks about v2, and about v3 if that can matter. Returns null if no member responds.</summary>
+    /// <summary>Asks about v2, and about v3 if that can matter. Returns null if no member responds, or a flag is invalid.</summary>
     /// <param name="call">Names the cluster.</param>
     /// <param name="key">The key of the command, which may be hidden.</param>
     /// <param name="asksV3">Decides by the use of v2, since counting a large store takes time.</param>
     public static async Task<(Use V2, Use? V3)?> TryAskAsync(Invocation call, string key, Func<Use, bool> asksV3)
     {
         using var cluster = TryOpen(call);
+        if (cluster is null)
+        {
+            return null;
+        }
+
         try
         {
-            var v2 = cluster is null ? Use.NotServed : await AskV2Async(cluster.Client, key, cluster.TimeoutToken);
-            return (v2, v2 != Use.NotServed && asksV3(v2) ? await AskV3Async(cluster!, looksForUse: true) : null);
+            var v2 = await AskV2Async(cluster.Client, key, cluster.TimeoutToken);
+            return (v2, v2 != Use.NotServed && asksV3(v2) ? await AskV3Async(cluster, looksForUse: true) : null);
         }
         catch (Exception problem) when (problem is NetcdException or OperationCanceledException)
         {

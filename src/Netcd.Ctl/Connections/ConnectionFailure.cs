@@ -21,7 +21,7 @@ internal static class ConnectionFailure
     public static string? Describe(Invocation call, Exception? failure) => failure switch
     {
         ClusterUnavailableException { MayBeDone: true } or NetcdV3Exception { MayHaveBeenApplied: true } or null => null,
-        _ when V3Probe.IsWrongPassword(failure) => $"{failure.Message}. Check --user and its password.",
+        _ when V3Probe.IsWrongPassword(failure) => $"{failure.Message}. Check the user's name and password.",
         ClusterUnavailableException { Failures: var all } => Describe(call, [.. all.Select(static one => (one.Endpoint, one.Exception))]),
         NetcdV3Exception { Endpoint: { } endpoint, InnerException: { } cause and not NetcdV3Exception } =>
             Describe(call, [(endpoint, cause)]),

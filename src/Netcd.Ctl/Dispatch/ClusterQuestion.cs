@@ -32,9 +32,10 @@ internal sealed class ClusterQuestion(Invocation call, IReadOnlyList<string> wor
                 _ => ClusterApi.FindAsync(call, CommandSubject.KeysOrUsers, Key),
             }), []);
         }
-        catch (CommandException error) when (ConnectionFailure.Describe(call, error) is { } cause)
+        catch (CommandException error) when (error.InnerException is not null)
         {
-            throw V3Exit.Fail(cause); // As the commands of v3 do, which is the default.
+            // With the exit code of v3, which is the default.
+            throw ConnectionFailure.Describe(call, error) is { } cause ? V3Exit.Fail(cause) : new(V3Exit.Failure, error.Message);
         }
     }
 

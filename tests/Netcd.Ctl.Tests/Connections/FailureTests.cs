@@ -41,7 +41,7 @@ public sealed class FailureTests
         // The total timeout is too short for all three. On a busy machine the first may fail with a request timeout instead of a
         // connect timeout.
         var result = await Netcdctl.RunAtAsync(
-            $"{one.Url},{two.Url},{three.Url}", "--timeout", "1s", "--total-timeout", "1500ms", "get", "/x");
+            $"{one.Url},{two.Url},{three.Url}", "--timeout", "1s", "--total-timeout", "1500ms", "get", "/x", "--api", "2");
 
         Assert.Equal(2, result.ExitCode);
         Assert.All(
@@ -77,7 +77,7 @@ public sealed class FailureTests
 
         var written = await Netcdctl.RunAtAsync($"unix://{name}", "set", "/x", "y");
         var read = await Netcdctl.RunAtAsync($"unix://{Path.GetFullPath(name)}", "--debug", "get", "/x");
-        var missing = await Netcdctl.RunAtAsync("unix:///run/none.sock", "get", "/x");
+        var missing = await Netcdctl.RunAtAsync("unix:///run/none.sock", "get", "/x", "--api", "2");
 
         Assert.Equal((0, "y\n", ""), (written.ExitCode, written.Output, written.Errors));
         Assert.Equal((0, "y\n"), (read.ExitCode, read.Output));

@@ -39,7 +39,7 @@ public sealed class GrpcPortTests
         Assert.Equal("2\n", (await Netcdctl.RunAtAsync(http, "set", "/two", "2")).Output);
         Assert.EndsWith("cluster is healthy\n", (await Netcdctl.RunAtAsync(http, "cluster-health")).Output, StringComparison.Ordinal);
         Assert.Equal("2\n", (await Netcdctl.RunAtAsync(http, "get", "/two")).Output); // Each port serves only one API.
-        Assert.Contains("serves only v3", (await Netcdctl.RunAtAsync(grpc, "ls")).Errors, StringComparison.Ordinal);
+        Assert.Contains("serves only v3", (await Netcdctl.RunV2AtAsync(grpc, "ls")).Errors, StringComparison.Ordinal);
         var read = await Netcdctl.RunAsync("etcdctl", ["--endpoints", grpc, .. Netcdctl.TimeoutFlags, "get", "/three"], input: "");
         Assert.Equal((0, "/three\n3\n", ""), (read.ExitCode, read.Output, read.Errors));
 

@@ -52,7 +52,7 @@ public sealed class V3LoginTests(V3LoginTests.Member member) : IClassFixture<V3L
     {
         var result = await member.RunSecureAsync("get k --api 2");
 
-        Assert.Matches("wants a client certificate.*--cert-file and --key-file", result.Errors);
+        Assert.Matches("wants a client certificate.*--cert and --key", result.Errors);
         Assert.DoesNotContain("require TLS", result.Errors, StringComparison.Ordinal);
     }
 

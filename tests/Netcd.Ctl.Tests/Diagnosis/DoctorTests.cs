@@ -96,7 +96,7 @@ public sealed class DoctorTests
 
     [Theory]
     [InlineData("http", true, "It speaks TLS. Use https://127.0.0.1:")]
-    [InlineData("https", false, "signed by an unknown CA. Give that CA's certificate with --ca-file")]
+    [InlineData("https", false, "signed by an unknown CA. Give that CA's certificate with --cacert")]
     [InlineData("https", true, "The certificate of member default ends in 4 days")]
     public async Task A_wrong_scheme_or_an_untrusted_or_expiring_certificate_is_reported(string scheme, bool isTrusted, string advice)
     {
@@ -121,7 +121,7 @@ public sealed class DoctorTests
     [Theory]
     [InlineData("expired", "Its certificate is not valid now")]
     [InlineData("foreign", "Its certificate is not valid for 127.0.0.1")]
-    [InlineData("strict", "It requires a client certificate. Give one with --cert-file and --key-file")]
+    [InlineData("strict", "It requires a client certificate. Give one with --cert and --key")]
     public async Task A_certificate_rejected_by_either_side_is_a_fault(string server, string advice)
     {
         using var certificates = new CertificateFolder();

@@ -111,7 +111,7 @@ public sealed class V3DiagnosisTests(BothApisFixture members) : IClassFixture<Bo
         Assert.Equal(server == "etcd", sick.Output.Contains("netcdctl defrag", StringComparison.Ordinal));
         Assert.DoesNotMatch("compact-near-quota|recover", sick.Output); // A current key fills the store, and there is a leader.
         var anonymous = await member.RunAsync("doctor");
-        Assert.Contains("--username", anonymous.Output + anonymous.Errors, StringComparison.Ordinal);
+        Assert.Contains("--user", anonymous.Output + anonymous.Errors, StringComparison.Ordinal);
     }
 
     [Fact]

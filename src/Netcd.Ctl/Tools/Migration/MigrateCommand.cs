@@ -71,7 +71,7 @@ internal sealed class MigrateCommand(Invocation call, NetcdClient v2, NetcdV3Cli
                 ? $"Give --to-username: a v3 user that may read and write {plan.Prefix} and the --state-key {plan.StateKey}"
                     + (call.Flags.Switch("with-users") ? ", and has the role root." : ".")
                 : "Run this command again to resume.";
-            throw new CommandException(ExitCode.ServerError, $"A v3 request failed.\nError:  {problem.Message}\n{advice}");
+            throw new CommandException(ExitCode.ServerError, $"A v3 request failed.\nError:  {problem.Message}\n{advice}", problem);
         }
     }
 

@@ -75,7 +75,7 @@ internal sealed class TrialCluster : IDisposable
         catch (NetcdException problem)
         {
             var finding = await EndpointDiagnosis.ExplainAsync(options, url, problem);
-            return TrialCommands.Refusal($"{finding.Text}. {finding.Advice}".TrimEnd('.', ' '));
+            return TrialCommands.Refusal($"{finding.Text}. {finding.Advice}".TrimEnd('.', ' '), problem);
         }
     }
 }

@@ -67,7 +67,8 @@ internal static class TrialCommands
     public static CommandException Error(string reason) => new(ExitCode.BadArguments, SingleLine.Escape($"Error:  {reason}."));
 
     /// <summary>For a cluster whose state does not allow the command.</summary>
-    public static CommandException Refusal(string reason) => new(ExitCode.ServerError, SingleLine.Escape($"Error:  {reason}."));
+    public static CommandException Refusal(string reason, Exception? cause = null) =>
+        new(ExitCode.ServerError, SingleLine.Escape($"Error:  {reason}."), cause);
 
     private static async Task<int> RunAsync(Invocation call, Func<Invocation, TrialCluster, Task<int>> run)
     {

@@ -54,7 +54,7 @@ public sealed class EtcdOperationTests(BrowserFixture browser) : IDisposable
 
             await MoveTheLeadershipAsync(session, etcd);
             await ClearNoSpaceAsync(session, etcd);
-            await AddStartAndLoseAMemberAsync(session);
+            await AddStartAndLoseAMemberAsync(session, etcd);
             await LookAsGuestAndAsUserAsync(session, etcd);
         });
     }
@@ -101,7 +101,7 @@ public sealed class EtcdOperationTests(BrowserFixture browser) : IDisposable
         }
     }
 
-    private async Task AddStartAndLoseAMemberAsync(ConsoleSession session)
+    private async Task AddStartAndLoseAMemberAsync(ConsoleSession session, ProcessCluster etcd)
     {
         await session.ClickLinkAsync("Members");
         await session.ClickButtonAsync("Add a member");
@@ -129,9 +129,23 @@ public sealed class EtcdOperationTests(BrowserFixture browser) : IDisposable
         }
 
         await Expect(RowOf(session, "n4")).ToContainTextAsync("unreachable");
+        await DisarmWithoutN4Async(session, etcd);
         await session.ClickButtonAsync("Remove n4");
         await session.DestroyAsync("n4", "Remove");
         await session.ExpectTextAsync("3 of 3 voting members are reachable");
+    }
+
+    private static async Task DisarmWithoutN4Async(ConsoleSession session, ProcessCluster etcd)
+    {
+        await etcd.Members[0].CallAsync("maintenance/alarm", """{"action":"ACTIVATE","memberID":"1","alarm":"NOSPACE"}""");
+        await session.Page.ReloadAsync();
+        await Expect(RowOf(session, "n4")).ToContainTextAsync("unreachable");
+        await session.ClickLinkAsync("Storage");
+        await session.Main.GetByRole(AriaRole.Button, new() { Name = "Disarm" }).First.ClickAsync();
+        await session.ExpectTextAsync("n4 is unreachable, so it is left out");
+        await session.ConfirmAsync("Disarm");
+        await session.ExpectDialogClosedAsync();
+        await session.ClickLinkAsync("Members");
     }
 
     private static async Task LookAsGuestAndAsUserAsync(ConsoleSession session, ProcessCluster etcd)
@@ -157,9 +171,25 @@ public sealed class EtcdOperationTests(BrowserFixture browser) : IDisposable
             await session.ConfirmAsync("Cancel");
         }
 
+        await HangTheFollowersAsync(session);
         await session.Page.RouteAsync("**/netcd/probes", static route => route.FulfillAsync(new() { Body = "[]" }));
         await session.ExpectTextAsync("The state of the cluster is unknown");
         await Expect(session.Page.Locator(".bad, .banner:has-text('leader'), .banner:has-text('quorum')")).ToHaveCountAsync(0);
+    }
+
+    /// <summary>They respond to no probe, while the leader still has its connections to them.</summary>
+    private static async Task HangTheFollowersAsync(ConsoleSession session)
+    {
+        var onlyLeader = await Poll.UntilAsync(
+            "the leader responds to a probe",
+            async () => await session.Page.EvaluateAsync<string>(
+                "async () => JSON.stringify((await (await fetch('/netcd/probes')).json()).filter(({ isLeader }) => isLeader))")
+                is not "[]" and var reports ? reports : null,
+            static () => "", Deadline);
+        await session.Page.RouteAsync("**/netcd/probes", route => route.FulfillAsync(new() { Body = onlyLeader }));
+
+        await session.ExpectTextAsync("1 of 3 voting members");
+        await Expect(session.Main).Not.ToContainTextAsync("unreachable");
     }
 
     private static ILocator RowOf(ConsoleSession session, string name) => session.Page.GetByRole(AriaRole.Row, new() { Name = name });

@@ -59,8 +59,9 @@ async function inferStatus(listed) {
   const leader = leading?.id ?? (hasNoLeader ? '' : await readLeader().catch(() => null));
   const connections = (leading?.activePeers ? [leading] : reports).map(({ activePeers }) => activePeers).filter(Boolean);
   const members = listed.map(({ id, name, isLearner = probes.get(id)?.isLearner }) => {
-    const isUp = id === leader || connections.flat().includes(id) || (probes.has(id) && (probes.get(id).hasLeader || !leading));
-    const isReachable = isUp || (connections.length > 0 || !name ? false : null);
+    const isConnected = id === leader || connections.flat().includes(id); // A member that hangs keeps its connections.
+    const isUp = probes.has(id) && (isConnected || probes.get(id).hasLeader || !leading);
+    const isReachable = isUp || (!isConnected && (connections.length > 0 || !name) ? false : null);
     return { id, role: isLearner ? 'learner' : 'voter', isLeader: id === leader, isReachable };
   });
   const voters = members.filter(({ role }) => role === 'voter');

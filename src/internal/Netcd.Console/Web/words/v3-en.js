@@ -13,7 +13,7 @@ export default {
   v3Error_timeout: 'The request timed out, or there is no leader. A write may still be applied: check before you retry.',
   v3Error_readTimeout: 'The request timed out, or there is no leader.',
   v3Error_notServed: 'This member does not serve v3 as JSON. See --enable-v3 and --enable-grpc-gateway.',
-  v3Error_commonName: 'With authentication on, etcd refuses the proxy\'s certificate. Give it one without a common name.',
+  v3Error_commonName: 'With authentication on, etcd refuses the proxy\'s certificate. Give --client-cert-file one without a common name.',
 
   // Keys
   key: 'Key',
@@ -168,6 +168,7 @@ export default {
   disarm: 'Disarm',
   defragmentsFirst: 'Any etcd members are defragmented first, one at a time. Each serves no request while that lasts.',
   defragmenting: 'Defragmenting {name} …',
+  defragmentSkipped: '{name} is unreachable, so it is left out. Run etcdctl defrag on it when it is back, or the alarm will return.',
   defragmentFailed: 'The alarm stays, since {name} was not defragmented. {reason}',
   compact: 'Compact',
   compactMeans: 'Discards the history before this revision for ever. Current values stay. Watchers that lag further must start again.',

@@ -162,6 +162,7 @@ export default {
   disarm: '解除',
   defragmentsFirst: '会先逐个对 etcd 成员进行碎片整理。整理期间，该成员不处理请求。',
   defragmenting: '正在对 {name} 进行碎片整理…',
+  defragmentSkipped: '{name} 无法访问，因此会被跳过。待它恢复后请对其运行 etcdctl defrag，否则告警会再次出现。',
   defragmentFailed: '{name} 未完成碎片整理，因此告警仍然保留。{reason}',
   compact: '压缩',
   compactMeans: '永久丢弃此修订版本之前的历史。当前值保留。落后更多的监听者必须重新开始。',

@@ -15,11 +15,15 @@ export function askToDisarm(status, alarm) {
   const isNoSpace = alarm.alarm === 'NOSPACE';
   const control = new AbortController();
   const progress = h('p', { role: 'status' });
+  /** @type {{ name: string, isReachable: boolean | null }[]} */
+  const members = isNoSpace && !status.cluster.isNetcd ? status.cluster.members : [];
+  const skipped = members.filter(({ name, isReachable }) => name && isReachable === false)
+    .map(({ name }) => h('p', null, t('defragmentSkipped', { name })));
   ask({
     title: describeAlarm(status, alarm),
     action: t('disarm'),
     isDangerous: true,
-    body: [h('p', null, adviceFor(alarm)), isNoSpace && h('p', null, t('defragmentsFirst')), progress],
+    body: [h('p', null, adviceFor(alarm)), isNoSpace && h('p', null, t('defragmentsFirst')), ...skipped, progress],
     onclose: () => control.abort(),
     act: async () => {
       for (const { id, name } of isNoSpace ? await listEtcdMembers(status) : []) {

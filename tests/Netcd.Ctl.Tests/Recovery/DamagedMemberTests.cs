@@ -210,7 +210,7 @@ public sealed class DamagedMemberTests : IDisposable
     {
         var result = await Netcdctl.RunAtAsync($"http://127.0.0.1:{FreePorts.Take()}", "--no-sync", "scrub");
 
-        Assert.True(result.ExitCode == 4 && result.Errors.Contains("Error: ", StringComparison.Ordinal), $"{result}");
+        Assert.True(result.ExitCode == 2 && result.Errors.Contains("no member accepts", StringComparison.Ordinal), $"{result}");
     }
 
     private static Task<CtlResult> RunAsync(string line) => Netcdctl.RunAsync("netcdctl", line.Trim().Split(' '), input: "");

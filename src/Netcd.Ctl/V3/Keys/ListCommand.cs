@@ -92,7 +92,7 @@ internal static class ListCommand
                 string[] keys = [.. found.Kvs.Select(static pair => ArgumentBytes.Decode(pair.Key.Span))];
                 if (call.Flags.Switch("tree") && keys is [var first, ..] && first.StartsWith(directory, StringComparison.Ordinal))
                 {
-                    output.Lines(KeyTree.Draw(directory, keys));
+                    output.Lines(TreeDrawing.Draw(directory, keys));
                     return;
                 }
 

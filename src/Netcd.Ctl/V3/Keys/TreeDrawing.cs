@@ -3,7 +3,7 @@ using Netcd.Ctl.Output;
 namespace Netcd.Ctl.V3.Keys;
 
 /// <summary>Draws v3 keys as a tree, in which each slash ends a directory.</summary>
-internal static class KeyTree
+internal static class TreeDrawing
 {
     /// <summary>The rest of a deeper key stays in one name, since each level indents all lines below it.</summary>
     private const int LevelsMax = 32;

@@ -7,7 +7,7 @@ using Netcd.TestKit.Files;
 namespace Netcd.Ctl.Tests.CommandLine;
 
 /// <summary>Checks the manual's reference and the man page against the declarations. <c>NETCD_REWRITE=1</c> regenerates them.</summary>
-public sealed class ReferenceTests
+public sealed class CommandPageTests
 {
     private static readonly (string Name, IReadOnlyList<CommandFlag> Flags)[] Shared =
     [

@@ -105,7 +105,7 @@ public sealed class SubtreeCommandTests : IAsyncLifetime
 
     [Theory]
     [InlineData("There is no key /misspelt. Nothing was changed", "/misspelt")]
-    [InlineData("\"/backup\" is an unexpected argument. Nothing was done", "/app", "/backup")]
+    [InlineData("\"/backup\" is an unexpected argument, so nothing was done", "/app", "/backup")]
     public async Task A_mistyped_copy_deletes_nothing(string problem, params string[] arguments)
     {
         using var other = await StartAsync("other");

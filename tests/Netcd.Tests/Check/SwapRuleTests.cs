@@ -146,7 +146,10 @@ public sealed class SwapRuleTests
 
     private static DirectoryProbe DirectoryOf(long dataMiB, long revisions) => new(
         new WalMetadata(default, default), new BackendProbe { Bytes = dataMiB * MiB, Revisions = revisions },
-        SnapshotBytes: 0, LogBytes: 0);
+        SnapshotBytes: 0, LogBytes: 0)
+    {
+        Members = [],
+    };
 
     private static ProbedMember Member(string version, int number) =>
         new($"{number}", []) { IsSelf = number == 0, ServerVersion = version == "-" ? null : Version.Parse($"{version}.0") };

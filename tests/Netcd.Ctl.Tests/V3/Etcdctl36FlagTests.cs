@@ -161,7 +161,7 @@ public sealed class Etcdctl36FlagTests(V3CtlServer server) : IClassFixture<V3Ctl
     [InlineData("etcdctl", false)]
     public async Task Only_the_help_of_netcdctl_lists_them(string name, bool isListed)
     {
-        var help = (await server.RunAsync($"ETCDCTL_API=3 {name} help")).Output;
+        var help = (await server.RunAsync($"ETCDCTL_API=3 {name} help all")).Output;
 
         Assert.Equal(isListed, help.Contains("downgrade enable", StringComparison.Ordinal));
         Assert.Equal(isListed, help.Contains("--max-recv-bytes", StringComparison.Ordinal));

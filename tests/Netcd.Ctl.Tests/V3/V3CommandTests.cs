@@ -36,8 +36,8 @@ public sealed class V3CommandTests(V3CtlServer server) : IClassFixture<V3CtlServ
     }
 
     [Theory]
-    [InlineData("lock barrier-lock", "barrier-lock/")]
-    [InlineData("elect barrier-elect me", "barrier-elect/")]
+    [InlineData("lock waiting-lock", "waiting-lock/")]
+    [InlineData("elect waiting-elect me", "waiting-elect/")]
     public async Task A_key_without_a_lease_is_named_and_waited_for(string line, string prefix)
     {
         await PutAsync($"{prefix}schedule", "03:00");

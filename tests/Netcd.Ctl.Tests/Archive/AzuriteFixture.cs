@@ -34,7 +34,8 @@ public sealed class AzuriteFixture : IAsyncLifetime
             new Dictionary<string, string> { ["AZURITE_ACCOUNTS"] = $"{Account}:{Key}" });
         await Poll.UntilAsync(
             "Azurite listens", () => Task.FromResult(_azurite.Output.Contains("listens on", StringComparison.Ordinal) ? _azurite : null),
-            () => _azurite.Output + _azurite.Errors);
+            () => _azurite.Output + _azurite.Errors,
+            deadline: TimeSpan.FromMinutes(5)); // It first loads hundreds of packages, while the other tests use both cores.
         await Client.CreateAsync();
     }
 

@@ -11,9 +11,12 @@ public sealed class ClusterLoginTests
     [Fact]
     public async Task Permissions_hold_and_logins_survive_a_kill_and_a_clock_advance()
     {
-        using var timeout = new CancellationTokenSource(Poll.Deadline);
         await using var cluster = await NetcdTestCluster.StartAsync(3);
-        await V3Users.EnableAsync(cluster.V3Client);
+
+        // The first v3 connection of a process waits while both of its ends are compiled.
+        await V3Users.EnableAsync(
+            cluster.CreateV3Client(static options => options with { ConnectTimeout = Poll.Deadline, RequestTimeout = 2 * Poll.Deadline }));
+        using var timeout = new CancellationTokenSource(Poll.Deadline);
         var user = cluster.CreateV3Client(V3Users.AsUser);
         await user.PutAsync("/app/a", "1");
 

@@ -11,7 +11,6 @@ using Netcd.Transport.Outbound;
 namespace Netcd.Consoles;
 
 /// <summary>Asks the members how they are, for the console. Contacts only the URLs of the cluster's own list. Thread-safe.</summary>
-/// <remarks>It sends no login, and reads only pages that need none.</remarks>
 /// <param name="listMembers">Returns the cluster's current members.</param>
 /// <param name="peerTls">The TLS settings for their peer ports.</param>
 /// <param name="clientTls">The TLS settings for their client ports.</param>
@@ -40,8 +39,9 @@ internal sealed class MemberProbes(Func<IEnumerable<RemoteMember>> listMembers, 
         ReadOwn = one => one.Id == member.Id ? TextOf(meters) : null,
     };
 
-    /// <summary>Returns a report of each member that responds. All callers share the round that is under way.</summary>
-    public async Task<MemberReport[]> ProbeAllAsync()
+    /// <summary>Returns a report of each member that responds, or null if the user may not list the members.</summary>
+    /// <remarks>All callers share the round that is under way, which reads only pages that need no login.</remarks>
+    public async Task<MemberReport[]?> ProbeAllAsync(Action<HttpRequestMessage> asUser, CancellationToken cancellationToken)
     {
         Task<MemberReport?[]> round;
         lock (_gate)
@@ -52,14 +52,31 @@ internal sealed class MemberProbes(Func<IEnumerable<RemoteMember>> listMembers, 
                 : Task.Run(() => Task.WhenAll(listMembers().Where(static member => !member.ClientUrls.IsEmpty).Select(ProbeAsync)));
         }
 
-        return [.. (await round).OfType<MemberReport>()];
+        MemberReport[] reports = [.. (await round).OfType<MemberReport>()];
+        if (reports.Length == 0 || reports.Any(static report => report.NetcdVersion is not null))
+        {
+            return reports; // A netcd member serves /netcd/members to everybody.
+        }
+
+        foreach (var url in reports.Select(static report => report.Url).OfType<string>())
+        {
+            if (await TrySendAsync(_clients, url, "/v2/members", cancellationToken) is { Status: HttpStatusCode.OK }
+                || await TrySendAsync(_clients, url, "/v3/cluster/member/list", cancellationToken, [], asUser) is
+                    { Status: HttpStatusCode.OK })
+            {
+                return reports;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Posts to the client port of a member. Returns null if there is no such member, or it does not respond.</summary>
-    public async Task<Page?> PostAsync(string id, string path, Action<HttpRequestMessage> prepare, CancellationToken cancellationToken) =>
+    public async Task<Page?> PostAsync(
+        string id, string path, byte[] body, Action<HttpRequestMessage> asUser, CancellationToken cancellationToken) =>
         listMembers().FirstOrDefault(member => $"{member.Id}" == id) is { } found
         && await FindMetricsAsync(_clients, found, found.ClientUrls, "/metrics", cancellationToken) is { } own
-            ? await TrySendAsync(_clients, own.Url, path, prepare, cancellationToken)
+            ? await TrySendAsync(_clients, own.Url, path, cancellationToken, body, asUser)
             : null;
 
     public void Dispose()
@@ -86,13 +103,13 @@ internal sealed class MemberProbes(Func<IEnumerable<RemoteMember>> listMembers, 
         if ((await FindMetricsAsync(_peers, member, member.PeerUrls, "/netcd/summary", timeout.Token)
             ?? await FindMetricsAsync(_clients, member, member.ClientUrls, "/metrics", timeout.Token)) is { } found)
         {
-            return new MemberReport($"{member.Id}", found.Metrics, found.Skew);
+            return new MemberReport($"{member.Id}", found.Metrics, found.Skew) { Url = found.Url };
         }
 
         // Its client port may refuse this process, or serve only gRPC.
         foreach (var url in member.PeerUrls)
         {
-            if (await TrySendAsync(_peers, url, "/version", prepare: null, timeout.Token) is { Status: HttpStatusCode.OK } page)
+            if (await TrySendAsync(_peers, url, "/version", timeout.Token) is { Status: HttpStatusCode.OK } page)
             {
                 return new MemberReport($"{member.Id}", new MemberHealthMetrics(), page.Skew);
             }
@@ -107,7 +124,7 @@ internal sealed class MemberProbes(Func<IEnumerable<RemoteMember>> listMembers, 
     {
         foreach (var url in urls)
         {
-            if (await TrySendAsync(http, url, path, prepare: null, cancellationToken) is { Status: HttpStatusCode.OK } page
+            if (await TrySendAsync(http, url, path, cancellationToken) is { Status: HttpStatusCode.OK } page
                 && MemberHealthMetrics.Parse(Encoding.UTF8.GetString(page.Body)) is var metrics
                 && (metrics.MemberId ?? $"{member.Id}") == $"{member.Id}")
             {
@@ -119,7 +136,8 @@ internal sealed class MemberProbes(Func<IEnumerable<RemoteMember>> listMembers, 
     }
 
     private static async Task<Page?> TrySendAsync(
-        PeerHttp http, string url, string path, Action<HttpRequestMessage>? prepare, CancellationToken cancellationToken)
+        PeerHttp http, string url, string path, CancellationToken cancellationToken,
+        byte[]? body = null, Action<HttpRequestMessage>? asUser = null)
     {
         if (!Uri.TryCreate(url, UriKind.Absolute, out var parsed) || parsed.Scheme is not ("http" or "https" or "unix" or "unixs"))
         {
@@ -128,8 +146,9 @@ internal sealed class MemberProbes(Func<IEnumerable<RemoteMember>> listMembers, 
 
         try
         {
-            using var request = PeerHttp.CreateRequest(prepare is null ? HttpMethod.Get : HttpMethod.Post, parsed, path);
-            prepare?.Invoke(request);
+            using var request = PeerHttp.CreateRequest(body is null ? HttpMethod.Get : HttpMethod.Post, parsed, path);
+            request.Content = body is null ? null : new ByteArrayContent(body);
+            asUser?.Invoke(request);
             var sentAt = DateTimeOffset.UtcNow;
             using var response = await http.SendAsync(request, cancellationToken);
             var skew = ClockSkew.Of(response, sentAt, DateTimeOffset.UtcNow);

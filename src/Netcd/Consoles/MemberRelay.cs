@@ -29,18 +29,36 @@ internal sealed class MemberRelay(IHttpHandler api, MemberProbes members, Cors c
             : RelayAsync(exchange);
     }
 
+    /// <summary>Makes a request carry the user's own token, which the member checks.</summary>
+    private static Action<HttpRequestMessage> AsUser(HttpExchange exchange)
+    {
+        var (token, client) = (Encoding.Latin1.GetString(exchange.Header("Authorization"u8)), ForwardedRequest.BuildForwardedFor(exchange));
+        return request =>
+        {
+            _ = token.Length > 0 && request.Headers.TryAddWithoutValidation("Authorization", token);
+
+            // Without the first, netcd would take this process's certificate for the user's. Without the second, etcd would take its own.
+            request.Headers.TryAddWithoutValidation("X-Forwarded-For", client);
+            request.Headers.TryAddWithoutValidation("Accept", "application/json");
+        };
+    }
+
     private async ValueTask ProbeAsync(HttpExchange exchange)
     {
-        var reports = await members.ProbeAllAsync();
+        if (await members.ProbeAllAsync(AsUser(exchange), exchange.Aborted) is not { } reports)
+        {
+            JsonErrorResponse.Write(exchange, statusCode: 401, "only a user who may list the members may read their reports");
+            return;
+        }
+
         exchange.AddHeader("Content-Type"u8, "application/json"u8);
         exchange.Write(JsonSerializer.SerializeToUtf8Bytes(reports, MemberReportJson.Default.MemberReportArray));
     }
 
-    /// <summary>The member checks the user's own token.</summary>
     private async ValueTask RelayAsync(HttpExchange exchange)
     {
         var (id, path) = (Encoding.UTF8.GetString(exchange.RawQuery[Query.Length..]), Encoding.UTF8.GetString(exchange.Path));
-        var (token, client) = (Encoding.Latin1.GetString(exchange.Header("Authorization"u8)), ForwardedRequest.BuildForwardedFor(exchange));
+        var asUser = AsUser(exchange);
         var body = await exchange.ReadBodyAsync(BodyBytesMax);
         if (body.Status != BodyStatus.Complete)
         {
@@ -48,17 +66,7 @@ internal sealed class MemberRelay(IHttpHandler api, MemberProbes members, Cors c
             return;
         }
 
-        void Prepare(HttpRequestMessage request)
-        {
-            request.Content = new ByteArrayContent(body.Bytes.ToArray());
-            _ = token.Length > 0 && request.Headers.TryAddWithoutValidation("Authorization", token);
-
-            // Without the first, netcd would take this process's certificate for the user's. Without the second, etcd would take its own.
-            request.Headers.TryAddWithoutValidation("X-Forwarded-For", client);
-            request.Headers.TryAddWithoutValidation("Accept", "application/json");
-        }
-
-        if (await members.PostAsync(id, path, Prepare, exchange.Aborted) is not { } response)
+        if (await members.PostAsync(id, path, body.Bytes.ToArray(), asUser, exchange.Aborted) is not { } response)
         {
             JsonErrorResponse.Write(exchange, statusCode: 502, "proxy: no such member responds");
             return;

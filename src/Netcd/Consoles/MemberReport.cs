@@ -4,10 +4,14 @@ using Netcd.SharedSource.Probes;
 namespace Netcd.Consoles;
 
 /// <summary>What the console learns of a member that responds. Each value is null if the member does not report it.</summary>
-/// <remarks>A guest gets it too, so it must not have a name, a URL, a key or anything else that may need a login.</remarks>
+/// <remarks>Everybody who may list the members gets it, so it must have nothing that needs another right, such as a key.</remarks>
 internal sealed class MemberReport(string id, MemberHealthMetrics metrics, TimeSpan? skew)
 {
     public string Id => id;
+
+    /// <summary>Where its metrics were read.</summary>
+    [JsonIgnore]
+    public string? Url { get; init; }
 
     public bool? IsLeader => metrics.IsLeader;
 

@@ -133,6 +133,7 @@ public sealed class EtcdOperationTests(BrowserFixture browser) : IDisposable
         await session.ClickButtonAsync("Remove n4");
         await session.DestroyAsync("n4", "Remove");
         await session.ExpectTextAsync("3 of 3 voting members are reachable");
+        await Expect(session.Page.Locator("main:focus-within")).ToHaveCountAsync(1);
     }
 
     private static async Task DisarmWithoutN4Async(ConsoleSession session, ProcessCluster etcd)
@@ -152,6 +153,7 @@ public sealed class EtcdOperationTests(BrowserFixture browser) : IDisposable
     {
         await etcd.Members[0].EnableAuthAsync();
         var isStrict = await ServerProgram.IsEtcd35StrictAsync(); // An older one lets everybody list the members and move the leadership.
+        Assert.Equal(isStrict ? 401 : 200, await session.Page.EvaluateAsync<int>("async () => (await fetch('/netcd/probes')).status"));
         if (isStrict)
         {
             await Expect(session.Main).ToContainTextAsync("v3 authentication is on: log in.");
@@ -183,8 +185,9 @@ public sealed class EtcdOperationTests(BrowserFixture browser) : IDisposable
         var onlyLeader = await Poll.UntilAsync(
             "the leader responds to a probe",
             async () => await session.Page.EvaluateAsync<string>(
-                "async () => JSON.stringify((await (await fetch('/netcd/probes')).json()).filter(({ isLeader }) => isLeader))")
-                is not "[]" and var reports ? reports : null,
+                """
+                async () => JSON.stringify([...(await (await import('./api/cluster.js')).readProbes()).values()].filter(it => it.isLeader))
+                """) is not "[]" and var reports ? reports : null,
             static () => "", Deadline);
         await session.Page.RouteAsync("**/netcd/probes", route => route.FulfillAsync(new() { Body = onlyLeader }));
 

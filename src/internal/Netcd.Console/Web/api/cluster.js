@@ -1,5 +1,6 @@
 // How the cluster is doing: by netcd's own account, or put together from what etcd's members report to the process that serves this page.
 import { NoAnswer, open, request } from './client.js';
+import { getToken } from './v3/gateway.js';
 import { addV3Member, listV3Members, readV3Leader, removeV3Member, updateV3Member } from './v3/members.js';
 
 /** From here on an answer about the cluster counts as slow. */
@@ -48,7 +49,10 @@ async function ownAccount() {
 export const servesV3 = () => request('GET', 'netcd/members').then(({ body }) => !body.self?.v3Auth && (body.self?.servesV3 ?? 'v3Revision' in body), () => false);
 
 /** @returns {Promise<Map<string, any>>} the report of each member that responds to the process that serves this page, by its ID */
-export const readProbes = async () => new Map((await request('GET', 'netcd/probes')).body.map((report) => [report.id, report]));
+export async function readProbes() {
+  const authorization = isV2Served ? '' : await getToken().catch(() => ''); // netcd's members need none.
+  return new Map((await request('GET', 'netcd/probes', { authorization })).body.map((report) => [report.id, report]));
+}
 
 /** A member that does not respond to a probe may still work. It is down only if the other members say so. */
 async function inferStatus(listed) {

@@ -16,7 +16,7 @@ export async function findDefaultApi() {
       return 'v3';
     }
   } catch (error) {
-    if (!isV3Error(error, 'guest', 'denied')) {
+    if (!isV3Error(error, 'guest', 'denied', 'commonName')) {
       return 'v2';
     }
   }

@@ -13,7 +13,7 @@ export default {
   v3Error_timeout: '请求超时或没有领导者。写入仍可能生效：请先检查再重试。',
   v3Error_readTimeout: '请求超时或没有领导者。',
   v3Error_notServed: '此成员未以 JSON 提供 v3。请查看 --enable-v3 和 --enable-grpc-gateway。',
-  v3Error_commonName: '启用认证后，etcd 会拒绝代理的证书。请为代理提供不含通用名称（CN）的证书。',
+  v3Error_commonName: '启用认证后，etcd 会拒绝代理的证书。请用 --client-cert-file 提供不含通用名称（CN）的证书。',
 
   key: '键',
   v3Key: '键',

@@ -116,7 +116,7 @@ function parseLine(line) {
 }
 
 /** Returns the user's token, or an empty one for a guest and while authentication is off. A wrong password is tried only once. */
-async function getToken() {
+export async function getToken() {
   const login = currentLogin();
   if (!login) {
     return '';

@@ -35,8 +35,7 @@ public interface INetcdV3Client
     /// renew that lease.
     /// </remarks>
     /// <returns>The revision of the write.</returns>
-    Task<long> PutWithTtlAsync(V3Bytes key, V3Bytes value, TimeSpan ttl, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(PutWithTtlAsync)}.");
+    Task<long> PutWithTtlAsync(V3Bytes key, V3Bytes value, TimeSpan ttl, CancellationToken cancellationToken = default);
 
     /// <summary>Deletes a key or a range.</summary>
     /// <returns>The number of keys deleted.</returns>
@@ -55,8 +54,7 @@ public interface INetcdV3Client
 
     /// <summary>Grants a lease that nobody renews. Its keys are deleted after the TTL, which is rounded up to seconds.</summary>
     /// <returns>The lease ID.</returns>
-    Task<long> GrantLeaseAsync(TimeSpan ttl, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(GrantLeaseAsync)}.");
+    Task<long> GrantLeaseAsync(TimeSpan ttl, CancellationToken cancellationToken = default);
 
     /// <summary>Grants a lease and renews it in the background. The TTL is rounded up to seconds.</summary>
     Task<ILeaseSession> OpenSessionAsync(TimeSpan ttl, CancellationToken cancellationToken = default);

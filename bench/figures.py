@@ -367,7 +367,8 @@ def describe_run(table: Table, bench: Bench, setup: str, page: str) -> str:
     if any(source.endswith(IN_IMAGE) for source in sources):
         sentences.append(f"The image had OpenSSL {read_openssl_version(IMAGE_ROOT)}.")
     introduction = " ".join(page.partition("\n## ")[0].split())
-    return "\n".join([f"The options were `{options}`.", *[sentence for sentence in sentences if sentence not in introduction]])
+    run = f"Measured at {describe_build(bench.netcd)} with `{options}`."
+    return "\n".join([run, *[sentence for sentence in sentences if sentence not in introduction]])
 
 
 def read_version(program: Path) -> str:
@@ -378,10 +379,6 @@ def describe_build(netcd: Path) -> str:
     version = read_version(netcd)
     commit = re.search(r"commit \w{8}", version)
     return commit[0] if commit else f"version {version}"
-
-
-def replace_commit(page: str, netcd: Path) -> str:
-    return re.sub(r"(?<=are from netcd at )[^,]+", describe_build(netcd), page, count=1)
 
 
 def describe_setup() -> str:
@@ -444,7 +441,7 @@ def measure_pages(name: str, table: Table, bench: Bench, setup: str) -> dict[Pat
     page = PAGE.read_text(encoding="utf-8")
     text = f"{rows}\n\n{describe_run(table, bench, setup, page)}"
     print(f"{text}\n", flush=True)
-    pages = {PAGE: replace_commit(replace_table(page, name, text), bench.netcd)}
+    pages = {PAGE: replace_table(page, name, text)}
     if isinstance(table, PeakTable):
         pages[CHART] = table.draw(bench)
     return pages | {path: replace_readme_rows(path.read_text(encoding="utf-8"), table, bench) for path in READMES}

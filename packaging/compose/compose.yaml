@@ -3,7 +3,7 @@
 name: netcd
 
 x-member: &member
-  image: ${NETCD_IMAGE:-netcd:0.10.0}
+  image: ${NETCD_IMAGE:-netcd:0.11.0}
   pull_policy: never
   user: "65534:65534"
   read_only: true

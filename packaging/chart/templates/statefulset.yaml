@@ -21,6 +21,9 @@
 {{- if and (or $backup.restoreAt $backup.keySecretName $backup.credentialsSecretName) (not (or $backup.url $backup.claimName)) }}
 {{- fail "the backup's settings need backup.url or backup.claimName" }}
 {{- end }}
+{{- if and (eq ($backup.url | default "") "none") $backup.restoreAt }}
+{{- fail "backup.url is none, so unset backup.restoreAt" }}
+{{- end }}
 {{- if and $snapshot.claimName (not $snapshot.path) }}
 {{- fail "snapshot.claimName needs snapshot.path, the file in that claim" }}
 {{- end }}

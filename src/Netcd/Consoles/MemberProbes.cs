@@ -17,6 +17,7 @@ namespace Netcd.Consoles;
 internal sealed class MemberProbes(Func<IEnumerable<RemoteMember>> listMembers, IPeerTls peerTls, IPeerTls clientTls) : IDisposable
 {
     private const int PageBytesMax = 16 * 1024 * 1024;
+    private const string ListPath = "/v3/cluster/member/list";
 
     /// <summary>Shorter than the three seconds after which the page asks again.</summary>
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
@@ -61,8 +62,7 @@ internal sealed class MemberProbes(Func<IEnumerable<RemoteMember>> listMembers, 
         foreach (var url in reports.Select(static report => report.Url).OfType<string>())
         {
             if (await TrySendAsync(_clients, url, "/v2/members", cancellationToken) is { Status: HttpStatusCode.OK }
-                || await TrySendAsync(_clients, url, "/v3/cluster/member/list", cancellationToken, [], asUser) is
-                    { Status: HttpStatusCode.OK })
+                || await TrySendAsync(_clients, url, ListPath, cancellationToken, body: [], asUser) is { Status: HttpStatusCode.OK })
             {
                 return reports;
             }

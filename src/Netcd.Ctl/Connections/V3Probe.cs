@@ -55,8 +55,10 @@ internal static class V3Probe
         failure is NetcdV3Exception && failure.Message.StartsWith("etcdserver: authentication failed", StringComparison.Ordinal);
 
     /// <summary>Returns whether a login may help. A user is "not found" if the client certificate names none.</summary>
+    /// <remarks>etcd's calls for maintenance pass the errors of its package <c>auth</c> on in their own words.</remarks>
     public static bool IsDenied(NetcdV3Exception refused) =>
-        refused.Message is V3Errors.UserEmpty or V3Errors.PermissionDenied or "etcdserver: user name not found";
+        refused.Message is V3Errors.UserEmpty or V3Errors.PermissionDenied or "etcdserver: user name not found"
+            or "auth: user name is empty" or "auth: permission denied" or "auth: user not found";
 
     private static async Task<T?> SendOnceAsync<T>(NetcdClientOptions options, Func<NetcdV3Client, CancellationToken, Task<T>> send)
         where T : class

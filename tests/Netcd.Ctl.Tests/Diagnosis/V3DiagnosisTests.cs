@@ -172,6 +172,17 @@ public sealed class V3DiagnosisTests(BothApisFixture members) : IClassFixture<Bo
         Assert.Contains(expected, doctor.Output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Doctor_logs_in_for_the_hashes_of_etcd_members()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(
+            ProcessClusterOptions.Of(ServerProgram.Etcd, members: 2) with { HasUsers = true });
+
+        var doctor = await Netcdctl.RunAtAsync(cluster.Members[0].Options.ClientUrl, "doctor", "--user", "root:root");
+
+        Assert.Contains("All members have the same v3 hash", doctor.Output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(200_000, 0, 100, "it was never compacted")]
     [InlineData(900_000, 700_000, 100, "it is rarely compacted")]

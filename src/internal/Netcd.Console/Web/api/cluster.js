@@ -50,7 +50,7 @@ export const servesV3 = () => request('GET', 'netcd/members').then(({ body }) =>
 
 /** @returns {Promise<Map<string, any>>} the report of each member that responds to the process that serves this page, by its ID */
 export async function readProbes() {
-  const authorization = isV2Served ? '' : await getToken().catch(() => ''); // netcd's members need none.
+  const authorization = isV2Served ? '' : await getToken().catch(() => ''); // Only v3's list of members can need a login.
   return new Map((await request('GET', 'netcd/probes', { authorization })).body.map((report) => [report.id, report]));
 }
 
